@@ -26,7 +26,7 @@ says out '"excluded_rate":null,"rarer_percent":null,"gone_percent":null'
 
 after 0 0
 says out 'seeds 1..300 .* excluded a failure rate of 1 % or more, with 95 % confidence.* 3,000 seeds would exclude 0.1 %'
-! grep -q gone out || fail "clean seeds do not show that it is gone: $(cat out)"
+no_match gone out || fail "clean seeds do not show that it is gone: $(cat out)"
 after 0 0 --json
 says out '"clean_seeds":300,"excluded_rate":0.0099[0-9]*,"rarer_percent":99,"gone_percent":99'
 

@@ -135,7 +135,7 @@ has .durations '["900ms","800ms"]'
 assumes @duration milliseconds.csv 3
 reads milliseconds.csv 3 '"duration_unit": "ms"'
 has '.durations[0]' '"250.4ms"'
-! grep -q 'is in seconds' out || fail "a unit that is stated is listed as assumed"
+no_match 'is in seconds' out || fail "a unit that is stated is listed as assumed"
 
 # ---- durations beside dates are seconds, also in the report of a bundle
 assumes duration dated-calls.csv 3

@@ -68,7 +68,7 @@ says out 'reason: ticket <7> unseen 1 known cause no longer occurs in these seed
 file_has report.xml 'name="unseen" value="buggy.works: .*the id is empty'
 file_has report.xml 'ticket &lt;7&gt;'
 swept 0 $seeds --baseline known.json --write-baseline known.json
-cmp known.json both.json || fail "a renewal has changed the file"
+same_bytes known.json both.json || fail "a renewal has changed the file"
 swept 0 $seeds $no_shallow --baseline known.json --write-baseline known.json --json
 is '.baseline | .complete and .written == "known.json" and (.unseen | length) == 1 and .known[0].reason == "ticket <7>"'
 says err 'dropped a cause of buggy.works, with its comment: // since March'
@@ -90,7 +90,7 @@ sweeper=$!
 sh "$FAULTLINE_SOURCE_DIR/tests/support/interrupt.sh" $sweeper
 ! wait $sweeper || fail "an interrupted sweep has accepted its failures"
 says err 'not written: the sweep was interrupted'
-cmp known.json both.json || fail "an incomplete sweep has changed the file"
+same_bytes known.json both.json || fail "an incomplete sweep has changed the file"
 
 # A known test case hides no other one that fails in the same seed.
 cases() { echo "--set=systems.0.config={\"shallow\":0,\"deep\":0,\"cases\":[$1]}"; }
@@ -104,7 +104,7 @@ says out 'also violated: case.b, case.c'
 # As editors save it, and through pipes.
 { printf '\357\273\277' && sed 's/$/\r/' both.json; } >windows.json
 swept 0 $seeds --baseline windows.json --write-baseline -
-cmp out both.json || fail "a byte order mark or CRLF changes the file"
+same_bytes out both.json || fail "a byte order mark or CRLF changes the file"
 "$SIMULATE" sweep two.json --load ./buggy.so $seeds --baseline - <both.json >out || fail "--baseline -"
 
 # refused PATTERN OPTION...

@@ -1,23 +1,16 @@
 #!/bin/sh
 # A bundle does the same again, to the byte; a bundle that somebody changed is found out.
 set -eu
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
 partition=scenarios/raft/partition.json
-
-fail() {
-  echo "bundle: $*"
-  exit 1
-}
 
 # replayed WANTED FILE ARGUMENTS...: replays and wants that exit code.
 replayed() {
   wanted=$1
   shift
-  status=0
-  "$SIMULATE" replay "$@" >"$scratch/out" 2>"$scratch/err" || status=$?
-  [ "$status" -eq "$wanted" ] || fail "replay $*: exit $status, should be $wanted: $(cat "$scratch/err")"
+  exits "$wanted" "$SIMULATE" replay "$@"
 }
 
 bundle=$scratch/bug.json
@@ -27,7 +20,7 @@ grep -q '"kind":"bundle","seed":9,"verdict":"ok"' "$bundle" || fail "the bundle 
 replayed 0 "$bundle"
 grep -q "^replay     confirmed" "$scratch/out" || fail "the replay is not confirmed"
 grep -o 'digest [0-9a-f]\{16\}' "$scratch/run" >"$scratch/digest"
-grep -o 'digest [0-9a-f]\{16\}' "$scratch/out" | cmp -s - "$scratch/digest" || fail "the replay has another digest"
+grep -o 'digest [0-9a-f]\{16\}' "$scratch/out" | same_bytes - "$scratch/digest" || fail "the replay has another digest"
 replayed 0 "$bundle" --json
 grep -q '"seed":9,"verdict":"ok"' "$scratch/out" || fail "replay --json"
 
@@ -41,7 +34,7 @@ done
 grep -q "simulate replay $scratch/violation.json" "$scratch/run" || fail "the report does not say how to replay"
 replayed 1 "$scratch/violation.json"
 grep "^verdict" "$scratch/run" >"$scratch/verdict"
-grep "^verdict" "$scratch/out" | cmp -s - "$scratch/verdict" || fail "the replay comes to another verdict"
+grep "^verdict" "$scratch/out" | same_bytes - "$scratch/verdict" || fail "the replay comes to another verdict"
 
 # Another digest: the run is not what was recorded.
 sed 's/"digest":"[0-9a-f]*"/"digest":"0123456789abcdef"/' "$bundle" >"$scratch/tampered.json"

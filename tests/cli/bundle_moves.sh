@@ -42,7 +42,7 @@ exits 1 "$SIMULATE" test --seeds 1..6 --jobs 1 --no-round
 bug=$scratch/downloads/artifact/bug.json
 cp "$(grep -l '"kind":"bundle"' faultline-test/*.json | head -n 1)" "$bug"
 exits 0 "$SIMULATE" export "$bug" --stored --to jsonl
-! grep -rlF "$scratch" faultline-test "$scratch/out" || fail "these files have an absolute path"
+no_match -rlF "$scratch" faultline-test "$scratch/out" || fail "these files have an absolute path"
 cd "$scratch/home/laptop"
 replayed 1 "$bug"
 says out 'files build.log is missing $'
@@ -54,7 +54,7 @@ exits 0 "$SIMULATE" shrink "$bug" --allow /bin/sh --out "$scratch/downloads/smal
 echo 'exec sleep 1000' >lib/clerk.sh
 : >lib/more.sh
 exits 4 "$SIMULATE" replay "$bug" --allow /bin/sh --json
-jq -e '.verdict == "ok" and .replay.changed_files == ["lib/clerk.sh has changed", "lib/more.sh is new"]' "$scratch/out" >/dev/null ||
+json_holds "$scratch/out" '.verdict == "ok" and .replay.changed_files == ["lib/clerk.sh has changed", "lib/more.sh is new"]' ||
   fail "the fix is not reported: $(cat "$scratch/out")"
 cd "$scratch/downloads"
 replayed 2 "$bug"

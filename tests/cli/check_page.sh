@@ -1,16 +1,9 @@
 #!/bin/sh
 # The page of simulate check --html: self-contained, safe whatever a file says, and its script unpacks and groups what is drawn.
 set -eu
-# shellcheck source=tests/support/skip.sh
-. "$FAULTLINE_SOURCE_DIR/tests/support/skip.sh"
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
-
-fail() {
-  echo "check_page: $*"
-  exit 1
-}
 # page HISTORY: writes its page to $scratch/page.html.
 page() { "$SIMULATE" check "$1" --html "$scratch/page.html" >"$scratch/out" 2>&1 || [ $? -eq 1 ] || fail "$(cat "$scratch/out")"; }
 
@@ -25,7 +18,7 @@ cat >"$scratch/hostile.jsonl" <<'END'
 END
 page "$scratch/hostile.jsonl"
 for text in '<img' '<i>' 'src="' '@import' 'fetch('; do
-  if grep -q -F -e "$text" "$scratch/page.html"; then fail "the page has $text in it"; fi
+  no_match -F -e "$text" "$scratch/page.html" || fail "the page has $text in it"
 done
 [ "$(grep -o '</script>' "$scratch/page.html" | wc -l)" -eq 3 ] || fail "a text ends a script"
 [ "$(grep -o 'http[s]*:' "$scratch/page.html" | wc -l)" -eq "$(grep -o 'http://www.w3.org/2000/svg' "$scratch/page.html" | wc -l)" ] ||

@@ -44,7 +44,7 @@ says out '2s describe vm: ok, i-1 pending 40s describe vm: ok, i-1 running 130.5
 says out '140s describe vm: ok, i-1 stopped 150s start vm: ok, i-1 pending 190s terminate i-1: ok, i-1 shutting-down'
 says out '200s describe vm: ok, i-1 terminated 210s start vm: wrong-state, i-1 terminated 220s stop i-2: not-found'
 measure cloud.cost 160 160
-! grep -q 'm5.large.*example' "$scratch/out" || fail "a stated price is marked as an example"
+no_match 'm5.large.*example' "$scratch/out" || fail "a stated price is marked as an example"
 
 # Instances run, and are billed, without the control plane. One whose rack fails is billed up to the last reading.
 calls "$(run 1s vm)" --set 'faults=[{"at": "5s", "crash": "cloud"}]'
@@ -107,7 +107,7 @@ one_server() {
 }
 one_server m5.large --set duration=60s --set $cloud.prices.zone-traffic=1000000
 charged zone-traffic 40 120
-! grep -q region-traffic "$scratch/out" || fail "traffic within a region is billed as between regions"
+no_match region-traffic "$scratch/out" || fail "traffic within a region is billed as between regions"
 
 # CPU credits. An empty t3.micro runs at 10 % of its two vCPUs, or borrows the other 90 %: 0.3 vCPU-hours in ten minutes.
 one_server t3.micro --set "$cloud.types=[{\"name\": \"t3.micro\", \"unlimited\": false}]"

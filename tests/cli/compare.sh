@@ -1,23 +1,16 @@
 #!/bin/sh
 # simulate sweep --vary and --find: the same tables from any number of threads, files, and clear mistakes.
 set -eu
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
 scenario=scenarios/cap/partition.json
-
-fail() {
-  echo "compare: $*"
-  exit 1
-}
 
 # compared WANTED ARGUMENTS...: runs `sweep` and wants that exit code.
 compared() {
   wanted=$1
   shift
-  status=0
-  "$SIMULATE" sweep "$scenario" --set duration=6s --set faults.0.for=2s "$@" >"$scratch/out" 2>"$scratch/err" || status=$?
-  [ "$status" -eq "$wanted" ] || fail "$*: exit $status, should be $wanted: $(cat "$scratch/err")"
+  exits "$wanted" "$SIMULATE" sweep "$scenario" --set duration=6s --set faults.0.for=2s "$@"
 }
 
 timeless() { sed -E 's/ in [0-9.]+ seconds of wall clock//; s/"wall_seconds":[^,]*,//' "$1"; }
@@ -29,10 +22,10 @@ for form in "" --json; do
     compared 0 --seeds 1..4 --vary systems.0.protocol=quorum,gossip --csv "$scratch/csv$jobs" --svg "$scratch/svg$jobs" -j "$jobs" $form
     timeless "$scratch/out" >"$scratch/jobs$jobs"
   done
-  cmp -s "$scratch/jobs1" "$scratch/jobs3" || fail "three threads come to something else than one"
+  same_bytes "$scratch/jobs1" "$scratch/jobs3" || fail "three threads come to something else than one"
 done
-cmp -s "$scratch/csv1" "$scratch/csv3" || fail "the table depends on the number of threads"
-cmp -s "$scratch/svg1" "$scratch/svg3" || fail "the drawing depends on the number of threads"
+same_bytes "$scratch/csv1" "$scratch/csv3" || fail "the table depends on the number of threads"
+same_bytes "$scratch/svg1" "$scratch/svg3" || fail "the drawing depends on the number of threads"
 head -1 "$scratch/csv1" | grep -q '^systems.0.protocol,seeds,violated,undecided,clients.ok,clients.ok deviation,' || fail "$(head -1 "$scratch/csv1")"
 [ "$(wc -l <"$scratch/csv1")" -eq 3 ] || fail "a table has one line for each setting"
 grep -q '^</svg>$' "$scratch/svg1" || fail "the drawing has no end"

@@ -39,13 +39,13 @@ says out '5 services, 3 depends_on, 1 health check, 6 containers'
 says out 'db-0 up (healthy) [0-9.]*s [0-9.]*s 0 .*migrate-0 exited (0) .* web-0 exited (7) at [0-9.]*s [0-9.]*s - 2 web-1'
 says out 'not simulated: build (migrate), command (db), environment (db), healthcheck.test (db), links (web)'
 says out 'debug runs only under a profile'
-! grep -q debug-0 out || fail "a service runs without its profile"
+no_match debug-0 out || fail "a service runs without its profile"
 for setting in '"image":"postgres:15"' '"interval":"90s"' '"cpus":0.5,"memory":1610612736'; do
   tr -d ' \n' <bundle.json | grep -q "$setting" || fail "the scenario lacks $setting"
 done
-! grep -l hunter out err bundle.json trace.jsonl || fail "a secret is in these files"
+no_match -l hunter out err bundle.json trace.jsonl || fail "a secret is in these files"
 exits 0 "$SIMULATE" import compose.yaml --out imported.json
-! grep -l hunter out err imported.json || fail "a secret is in the imported scenario"
+no_match -l hunter out err imported.json || fail "a secret is in the imported scenario"
 exits 1 "$SIMULATE" run imported.json
 says out 'web-1 exited (7)'
 exits 1 "$SIMULATE" run compose.yaml --set 'systems.0.config.profiles=["tools"]'
@@ -100,7 +100,7 @@ refused() {
   printf 'services:\n  a:\n    image: a\n    %s\n' "$1" >bad.yaml
   exits 2 "$SIMULATE" run bad.yaml
   says err "bad.yaml: line 4: services.a.$2"
-  ! grep -q hunter err || fail "an error repeats a value"
+  no_match hunter err || fail "an error repeats a value"
 }
 refused 'depend_on: [b]' 'depend_on: unknown field, did you mean "depends_on"'
 refused 'depends_on: [b]' 'depends_on.*no such service'

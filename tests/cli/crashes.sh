@@ -90,7 +90,7 @@ for how in exit throw assert abort; do
   [ -s child-$how.jsonl ] || fail "the child has removed the trace"
   [ "$(grep -c '"verdict"' out)" -eq 1 ] || fail "the child has a verdict: $(cat out)"
   survives sweep throws.json --seeds 1..20 --jobs 3 --set systems.0.config.how=child-$how
-  if grep -q 'seed [0-9]' err; then fail "the child blames a seed: $(cat err)"; fi
+  no_match 'seed [0-9]' err || fail "the child blames a seed: $(cat err)"
 done
 
 # The lowest seed is reported, although others crash sooner.

@@ -12,9 +12,9 @@ expands() {
   exits 0 "$SIMULATE" run scenario.json --bundle bundle.json
   jq .scenario bundle.json >expanded.json
 }
-is() { jq -e "$1" expanded.json >/dev/null || fail "not $1 in: $(jq -c . expanded.json)"; }
-has() { is "any(.nemesis.mix[]; $1)"; }
-lacks() { is "any(.nemesis.mix[]; $1) | not"; }
+scenario_is() { file_is expanded.json "$1"; }
+has() { scenario_is "any(.nemesis.mix[]; $1)"; }
+lacks() { scenario_is "any(.nemesis.mix[]; $1) | not"; }
 
 raft='{"protocol": "raft", "nodes": 3}'
 raw_mutex='{"protocol": "mutex", "nodes": 3, "config": {"links": "raw"}}'
@@ -24,9 +24,9 @@ expands '{"protocol": "synod", "nodes": 3}'
 says out 'faults not tolerated by synod: disk-damage, disk-loss'
 for member in crash kill pause clog partition loss duplicate jitter offset drift; do has ".$member"; done
 lacks '.wipe or .effect == "rot"'
-is '.nemesis.every == "200ms" and .swarm == null'
+scenario_is '.nemesis.every == "200ms" and .swarm == null'
 expands '{"protocol": "synod", "nodes": 3}' '"duration": "65s"'
-is '.nemesis.every == "2s"'
+scenario_is '.nemesis.every == "2s"'
 
 # Data is destroyed only while the atlas protects a majority.
 expands "$raft"
@@ -36,9 +36,9 @@ lacks '.effect == "rot"'
 
 # The scenario's own settings and swarm stay. A choice that conflicts with them is dropped: this lease would be too short.
 expands '{"protocol": "paxos", "nodes": 3, "config": {"pre_vote": true, "heartbeat_interval": "100ms"}}'
-is '.swarm.config.paxos | .pre_vote == null and .reads == ["read-index", "log"]'
+scenario_is '.swarm.config.paxos | .pre_vote == null and .reads == ["read-index", "log"]'
 expands "$raft" '"swarm": {}'
-is '.swarm == {}'
+scenario_is '.swarm == {}'
 
 # Channels stay reliable if the settings need that, also in only some seeds.
 expands '{"protocol": "mutex", "nodes": 3}'
@@ -58,9 +58,9 @@ lacks '.crash or .link'
 # Limits.
 expands '{"protocol": "dynamo", "nodes": 3, "config": {"gc_grace": "8s"}}'
 says out 'outages over 4s'
-is '.nemesis.at == "2s"'
+scenario_is '.nemesis.at == "2s"'
 expands '{"protocol": "ranges", "nodes": 3, "config": {"max_offset": "100ms"}}'
-is '[.nemesis.mix[] | select(.clock).offset] == ["50ms"]'
+scenario_is '[.nemesis.mix[] | select(.clock).offset] == ["50ms"]'
 
 # It finds a bug that only another setting shows. The bundle replays with its remark, and shrinks.
 expands '{"protocol": "crdt-or-set", "nodes": 3}'

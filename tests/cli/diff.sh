@@ -1,15 +1,10 @@
 #!/bin/sh
 # Two runs part where their traces do, and diff names the event, the inputs and the state that differ.
 set -eu
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
 partition=scenarios/raft/partition.json
-
-fail() {
-  echo "diff: $*"
-  exit 1
-}
 
 # made NAME SEED ARGUMENTS...: a run of five seconds as NAME.json and NAME.jsonl.
 made() {
@@ -24,22 +19,16 @@ made() {
 differs() {
   wanted=$1
   shift
-  status=0
-  "$SIMULATE" diff "$@" >"$scratch/out" 2>"$scratch/err" || status=$?
-  [ "$status" -eq "$wanted" ] || fail "diff $*: exit $status, should be $wanted: $(cat "$scratch/err")"
+  exits "$wanted" "$SIMULATE" diff "$@"
   [ "$wanted" -ge 2 ] || [ ! -s "$scratch/err" ] || fail "diff $* complains: $(cat "$scratch/err")"
   case " $* " in
     *" --json "*) ;;
-    *) if grep -E '^.{81}' "$scratch/out"; then fail "diff $* prints a line of more than 80 columns"; fi ;;
+    *) [ "$wanted" -ge 2 ] && [ ! -s "$scratch/out" ] || no_match -E '^.{81}' "$scratch/out" || fail "diff $* prints a line of more than 80 columns" ;;
   esac
 }
 
-says() {
-  grep -q -e "$1" "$scratch/out" || fail "nothing says \"$1\": $(cat "$scratch/out")"
-}
-
 complains() {
-  grep -q -e "$1" "$scratch/err" || fail "no complaint says \"$1\": $(cat "$scratch/err")"
+  says_line err "$1"
   [ ! -s "$scratch/out" ] || fail "a refused diff printed: $(cat "$scratch/out")"
 }
 
@@ -57,7 +46,7 @@ for mutant in occ-store-lost-update occ-store-lost-push flake-not-persisted raft
   done
   grep -q '"kind":"history","status":"violated"' "$scratch/report" || fail "$mutant: no seed from 1 to 10 violates a history"
   differs 0 "$scratch/broken.json" "$scratch/broken.json"
-  says "^equal  *all [0-9,]* events"
+  says_line out "^equal  *all [0-9,]* events"
 done
 
 made same 6
@@ -66,60 +55,60 @@ made longer 6 --set duration=6s
 
 # Equal runs, however their bundles are written.
 differs 0 "$scratch/same.json" "$scratch/same.json"
-says "^equal  *all [0-9,]* events"
+says_line out "^equal  *all [0-9,]* events"
 sed 's/,"seed"/,\n  "seed"/; s/"scenario":/\n  &/' "$scratch/same.json" >"$scratch/pretty.json"
 [ "$(wc -l <"$scratch/pretty.json")" -gt 1 ] || fail "the rewritten bundle is still one line"
 differs 0 "$scratch/same.json" "$scratch/pretty.json" --json
-says '^{"equal":true,'
+says_line out '^{"equal":true,'
 differs 0 "$scratch/same.jsonl" "$scratch/same.jsonl"
-says "^equal  *all [0-9,]* lines"
+says_line out "^equal  *all [0-9,]* lines"
 
 # A fault that one side lacks: the inputs that differ, and the first event, which is the one that the traces have.
 differs 1 "$scratch/same.json" "$scratch/calm.json"
-says '^  scenario/faults/0  *{at 3s, for 1s, crash n2} | (none)'
-says "^ *[0-9,]*  *3.000000s  *crash n2"
-says "^n2 after it, left | right"
-says "^  status  *down | up"
+says_line out '^  scenario/faults/0  *{at 3s, for 1s, crash n2} | (none)'
+says_line out "^ *[0-9,]*  *3.000000s  *crash n2"
+says_line out "^n2 after it, left | right"
+says_line out "^  status  *down | up"
 for side in same calm; do
   grep -E '"kind":"(start|deliver|timer|sync|fault)"' "$scratch/$side.jsonl" >"$scratch/$side.events"
   tail -n +2 "$scratch/$side.jsonl" >"$scratch/$side.lines"
 done
 parting=$(first_difference "$scratch/same.events" "$scratch/calm.events")
 differs 1 "$scratch/same.json" "$scratch/calm.json" --json
-says '^{"equal":false,'
-says "\"then\":{\"event\":$parting,\"t\":3000000000,\"kind\":\"fault\",\"text\":\"crash n2\","
-says "\"unit\":\"events\",\"common\":$((parting - 1)),"
+says_line out '^{"equal":false,'
+says_line out "\"then\":{\"event\":$parting,\"t\":3000000000,\"kind\":\"fault\",\"text\":\"crash n2\","
+says_line out "\"unit\":\"events\",\"common\":$((parting - 1)),"
 differs 1 "$scratch/calm.json" "$scratch/same.json" --json
-says "\"common\":$((parting - 1)),"
+says_line out "\"common\":$((parting - 1)),"
 differs 1 "$scratch/same.jsonl" "$scratch/calm.jsonl" --json
-says "\"unit\":\"lines\",\"common\":$(($(first_difference "$scratch/same.lines" "$scratch/calm.lines") - 1)),"
+says_line out "\"unit\":\"lines\",\"common\":$(($(first_difference "$scratch/same.lines" "$scratch/calm.lines") - 1)),"
 
 # One run goes on where the other has ended.
 differs 1 "$scratch/same.json" "$scratch/longer.json"
-says "^then left"
-says "^  it has ended, with event [0-9,]*: no violation"
+says_line out "^then left"
+says_line out "^  it has ended, with event [0-9,]*: no violation"
 differs 1 "$scratch/longer.jsonl" "$scratch/same.jsonl"
-says "^  it has ended$"
+says_line out "^  it has ended$"
 
 # Another seed, other settings and another number of nodes.
 made other 7
 differs 1 "$scratch/same.json" "$scratch/other.json"
-says "^  seed  6 | 7"
+says_line out "^  seed  6 | 7"
 made fewer 6 --set systems.0.nodes=3
 differs 1 "$scratch/same.json" "$scratch/fewer.json"
-says "^  scenario/systems/0/nodes  5 | 3"
-says "^  state/members/voters/3  n4 | (none)"
+says_line out "^  scenario/systems/0/nodes  5 | 3"
+says_line out "^  state/members/voters/3  n4 | (none)"
 
 # A mutant beside the sound protocol: the event at which the bug shows in a node, before it shows in a message.
 mutant=scenarios/mutants/raft-votes-not-voters.json
 "$SIMULATE" run "$mutant" --seed 1 --bundle "$scratch/bug.json" >"$scratch/report" || [ $? -eq 1 ] || fail "the mutant does not run"
 "$SIMULATE" run "$mutant" --seed 1 --set 'systems.0.mutant=""' --bundle "$scratch/good.json" >"$scratch/report"
 differs 1 "$scratch/bug.json" "$scratch/good.json"
-says '^  scenario/systems/0/mutant  votes-not-voters | ""'
-says "^then an equal event, and other states"
-says " Vote term [0-9]*, granted true"
-says "^  state/role  *leader | candidate"
-if grep -q "state/mutant" "$scratch/out"; then fail "what differed from the beginning is shown"; fi
+says_line out '^  scenario/systems/0/mutant  votes-not-voters | ""'
+says_line out "^then an equal event, and other states"
+says_line out " Vote term [0-9]*, granted true"
+says_line out "^  state/role  *leader | candidate"
+no_match "state/mutant" "$scratch/out" || fail "what differed from the beginning is shown"
 
 # Pipes, and compressed traces.
 cp "$scratch/same.jsonl" "$scratch/again.jsonl"

@@ -13,7 +13,7 @@ exits 0 "$SIMULATE" drill well-made.yaml --junit clean.xml
 says out 'assumed of each image'
 says out 'no findings in'
 grep -q '<testcase' clean.xml || fail "JUnit: $(cat clean.xml)"
-! grep -q '<failure' clean.xml || fail "JUnit: $(cat clean.xml)"
+no_match '<failure' clean.xml || fail "JUnit: $(cat clean.xml)"
 
 # One seed of a trial is enough for sound manifests, unless more are asked for.
 drills 0 well-made.yaml --trial rollout
@@ -49,7 +49,7 @@ drills 1 web.yaml --trial rollout --set machines=3 --jobs 3
 found error rollout-no-room podAntiAffinity 'strategy.rollingUpdate.maxUnavailable: 1$'
 cp out three.json
 drills 1 web.yaml --trial rollout --set machines=3 --jobs 1
-cmp -s out three.json || fail "the report depends on the threads"
+same_bytes out three.json || fail "the report depends on the threads"
 drills 0 web-cured.yaml
 rules
 

@@ -6,7 +6,6 @@ set -eu
 needs jq
 cd "$scratch"
 
-is() { jq -e "$1" "${2:-out}" >/dev/null || fail "not $1 in: $(cat "${2:-out}")"; }
 # drill CODE ARGUMENT...
 drill() {
   code=$1
@@ -106,14 +105,14 @@ drill 1 compose.yaml --trial host-restart --strict --patch override.yaml
 [ "$(grep -v '^#' override.yaml | tr -s ' \n' ' ')" = 'services: web: restart: unless-stopped ' ] || fail "$(cat override.yaml)"
 
 # ---- JSON keeps its former names and values beside the new ones. Errors come first.
-is '.findings | any(.trial == "roll-out" and .trial_name == "rollout" and .fix != null and .cure == .fix)' web.json
-is '[.findings[] | [.number, .level]] | unique | map(.[1]) | . == sort and (unique | length) == 2' web.json
+file_is web.json '.findings | any(.trial == "roll-out" and .trial_name == "rollout" and .fix != null and .cure == .fix)'
+file_is web.json '[.findings[] | [.number, .level]] | unique | map(.[1]) | . == sort and (unique | length) == 2'
 
 # ---- SARIF
 # shellcheck disable=SC2016 # a variable of jq
-is '.version == "2.1.0" and (.runs[0] | .tool.driver.rules as $rules | .results | all($rules[.ruleIndex].id == .ruleId))' web.sarif
-is '.runs[0].results | map(select(.ruleId == "liveness-kills-busy"))[0] | .level == "warning" and
-    .locations[0].physicalLocation == {artifactLocation: {uri: "web.yaml"}, region: {startLine: 29}}' web.sarif
+file_is web.sarif '.version == "2.1.0" and (.runs[0] | .tool.driver.rules as $rules | .results | all($rules[.ruleIndex].id == .ruleId))'
+file_is web.sarif '.runs[0].results | map(select(.ruleId == "liveness-kills-busy"))[0] | .level == "warning" and
+    .locations[0].physicalLocation == {artifactLocation: {uri: "web.yaml"}, region: {startLine: 29}}'
 for rule in $(jq -r '.runs[0].tool.driver.rules[].id' web.sarif); do
   grep -q "^| .$rule. |" "$FAULTLINE_SOURCE_DIR/docs/reference/commands/drill.md" || fail "drill.md lacks the rule $rule"
 done
@@ -134,8 +133,8 @@ is '(.findings | map(.object)) == ["Deployment two"] and (.accepted | map([.obje
 is '.accepted_without_effect | map([.rule, .is_rule]) == [["no-prestop", false], ["single-replica", true]]'
 file_has one.yaml 'name: two'
 file_lacks one.yaml 'name: one'
-is '.runs[0].results | map(.suppressions | map(.kind)) == [[], ["inSource"]] and
-    all(.locations[0].physicalLocation.artifactLocation.uri == "one%20%7Bx%7D.yaml")' one.sarif
+file_is one.sarif '.runs[0].results | map(.suppressions | map(.kind)) == [[], ["inSource"]] and
+    all(.locations[0].physicalLocation.artifactLocation.uri == "one%20%7Bx%7D.yaml")'
 # On the pod template, and through a pipe.
 app one "$accept: no-prestop" | sed "s,{labels:,{annotations: {$accept: no-pre-stop}\\, labels:," >template.yaml
 # shellcheck disable=SC2016 # the inner shell expands it
@@ -145,14 +144,14 @@ says out 'no-pre-stop: Deployment one .*did you mean "no-pre-stop".*no new findi
 # ---- A baseline accepts what was known, wherever its lines have gone, and nothing else.
 { app one && service lost nobody; } >known.yaml
 drill 0 known.yaml --trial rollout --write-baseline known.json
-is '.accepted == [{rule: "no-pre-stop", object: "Deployment one", level: "warning"}, {rule: "service-without-pods", object: "Service lost"}]' known.json
+file_is known.json '.accepted == [{rule: "no-pre-stop", object: "Deployment one", level: "warning"}, {rule: "service-without-pods", object: "Service lost"}]'
 drill 0 known.yaml --trial rollout --strict --baseline known.json --sarif before.sarif
 { app two && cat known.yaml; } >more.yaml
 drill 1 more.yaml --trial rollout --strict --baseline known.json --json --sarif after.sarif
 is '(.findings | map(.object)) == ["Deployment two"] and (.accepted | length) == 2'
 suppressed='[.runs[0].results[] | select(.suppressions[0].kind == "external") | .partialFingerprints] | sort'
-[ "$(jq -c "$suppressed" before.sarif)" = "$(jq -c "$suppressed" after.sarif)" ] || fail "the fingerprints have moved"
-is "$suppressed | length == 2" after.sarif
+same_text "$(jq -c "$suppressed" before.sarif)" "$(jq -c "$suppressed" after.sarif)" || fail "the fingerprints have moved"
+file_is after.sarif "$suppressed | length == 2"
 # A known warning that has become an error is new.
 sed 's/"Service lost"/&, "level": "warning"/' known.json >milder.json
 drill 1 known.yaml --trial rollout --baseline milder.json
@@ -161,12 +160,12 @@ app one >mended.yaml
 sed -i 's/"Deployment one"/&, "reason": "it retries"/' known.json
 drill 0 mended.yaml --trial rollout --baseline known.json --write-baseline known.json
 says out 'the baseline accepts service-without-pods of Service lost, which matches no finding in these trials'
-is '.accepted | map(.reason) == ["it retries", null]' known.json
+file_is known.json '.accepted | map(.reason) == ["it retries", null]'
 drill 0 mended.yaml --baseline known.json --write-baseline known.json
-is '.accepted | all(.object == "Deployment one") and any(.reason == "it retries")' known.json
+file_is known.json '.accepted | all(.object == "Deployment one") and any(.reason == "it retries")'
 
 # It keeps its comments too, each with its entry. If an entry goes, its comment is printed.
-is '.format == 1' known.json
+file_is known.json '.format == 1'
 commented=$FAULTLINE_SOURCE_DIR/tests/fuzz/baselines/comments.json
 sed 's/$/\r/' "$commented" >commented.json
 drill 0 known.yaml --trial rollout --baseline commented.json --write-baseline commented.json
@@ -206,7 +205,7 @@ long=a-name-that-is-as-long-as-kubernetes-lets-the-name-of-a-service
 sed "s/name: web$/name: $long/; s/^metadata:/&\n  namespace: $long/" web.yaml >long.yaml
 COLUMNS=80 drill 1 long.yaml --set 'images=[{"start": "3s"}]'
 says out 'a change of endpoints reaches the nodes after up to 1s'
-[ "$(awk 'length > 80' out)" = '' ] || fail "too wide: $(awk 'length > 80' out)"
+[ -s out ] && [ "$(awk 'length > 80' out)" = '' ] || fail "too wide: $(awk 'length > 80' out)"
 file_lacks out 'roll-out\|cure\|machine'
 awk '/^   see /{ sub(/^   see/, ""); on = 1 } on { print } on && !/\\$/ { exit }' out >see.sh
 file_has see.sh '\\$'

@@ -20,7 +20,7 @@ was_tried() { is '.findings[0].question | test("Tried without success")'; }
 drills 0 a-no-surge-under-quota.yaml --patch fixes.yaml
 rules rollout-no-margin
 found warning rollout-no-margin maxUnavailable '?'
-! grep -q '^kind' fixes.yaml || fail "$(cat fixes.yaml)"
+no_match '^kind' fixes.yaml || fail "$(cat fixes.yaml)"
 edited "s/pods: '2'/pods: '3'/" 0 a-no-surge-under-quota.yaml rollout-node-loss
 found warning rollout-no-margin maxUnavailable '?'
 edited 's/maxSurge: 0/maxSurge: 1/' 0 a-no-surge-under-quota.yaml rollout-node-loss
@@ -69,7 +69,7 @@ exits 0 "$SIMULATE" import live.yaml --out live.json
 drills 1 live.json --trial start --patch fixes.yaml --set 'systems.0.config.images=[{"start": "90s"}]'
 found error liveness-kills-starting livenessProbe 'a startupProbe'
 says err 'left out liveness-kills-starting'
-! grep -q startupProbe fixes.yaml || fail "$(cat fixes.yaml)"
+no_match startupProbe fixes.yaml || fail "$(cat fixes.yaml)"
 
 # ---- Harm
 drills 1 b-unready-endpoints.yaml
@@ -99,7 +99,7 @@ for sound in 's/key: mode/key: MODE/' 's/key: mode/&, optional: true/' 's/name: 
   rules
 done
 edited 's/configMapKeyRef/secretKeyRef/; s/kind: ConfigMap/kind: Secret/; s/^data: .*/stringData: {MODE: hunter2}/' 1 c-missing-key.yaml start
-! grep -q hunter2 out || fail "the report has the value of a Secret"
+no_match hunter2 out || fail "the report has the value of a Secret"
 edited '/^data:/d' 0 c-missing-key.yaml start
 rests key-unresolved 'no controller fills'
 drills 1 c-ingress-port.yaml --trial start

@@ -53,7 +53,7 @@ same_for_all_jobs() {
     exits "$code" "$SIMULATE" explore "$@" --json -j "$jobs"
     sed 's/"wall_seconds":[^,]*//' out counterexample.json >"jobs-$jobs"
   done
-  cmp -s jobs-1 jobs-3 || fail "one thread and three give different answers: $*"
+  same_bytes jobs-1 jobs-3 || fail "one thread and three give different answers: $*"
 }
 same_for_all_jobs 0 explore/two-phase-commit
 # These claims compare the numbers of a disk's writes, which differ between the paths to one state.
@@ -71,7 +71,7 @@ agrees() {
     grep -o '"\(checked\|reached\)":[^]]*' out >"$reduction"
     [ "$code" = 0 ] || grep -o '"violation":"[^"]*"\|"steps":[0-9]*,"depth":[0-9]*' out | sed 's/"steps":[0-9]*//' >>"$reduction"
   done
-  cmp -s no-symmetry symmetry || fail "--symmetry changes the answer: $*"
+  same_bytes no-symmetry symmetry || fail "--symmetry changes the answer: $*"
   [ "$code" = 0 ] && return
   exits 1 "$SIMULATE" replay counterexample.json
   says out "confirmed: the digest is the bundle's"

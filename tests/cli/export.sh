@@ -1,18 +1,11 @@
 #!/bin/sh
 # A run becomes a file of another tool, from a scenario, a bundle or a trace alike; and what cannot be exported is refused.
 set -eu
-# shellcheck source=tests/support/skip.sh
-. "$FAULTLINE_SOURCE_DIR/tests/support/skip.sh"
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
 bug=scenarios/mutants/raft-votes-not-voters.json
 formats="perfetto shiviz mermaid svg html csv jsonl"
-
-fail() {
-  echo "export: $*"
-  exit 1
-}
 
 # exports ARGUMENTS...: exits 0; its output is in $scratch/out, its notices in $scratch/err.
 exports() {
@@ -33,10 +26,6 @@ refused() {
   rmdir "$scratch/target" 2>/dev/null || fail "export $* left something behind: $(ls "$scratch/target")"
 }
 
-says() { # FILE WORDS
-  grep -q -e "$2" "$1" || fail "nothing in $1 says \"$2\""
-}
-
 "$SIMULATE" run "$bug" --seed 1 --bundle "$scratch/bug.json" --trace "$scratch/bug.jsonl" >"$scratch/report" || [ $? -eq 1 ] || fail "the mutant does not run"
 "$SIMULATE" run "$bug" --seed 1 --trace "$scratch/bug.jsonl.zst" >"$scratch/report" || [ $? -eq 1 ] || fail "the mutant does not run again"
 
@@ -51,36 +40,36 @@ for format in $formats; do
   case $format in
     html | svg | perfetto)
       # Without DejaVu, the letters are wider, and the label is cut.
-      says "$scratch/run.$format" 'class="risk"\|>risk of the fa\(ilure\|\.\.\.\)<\|decisive: [0-9]* % before it'
+      file_has "$scratch/run.$format" 'class="risk"\|>risk of the fa\(ilure\|\.\.\.\)<\|decisive: [0-9]* % before it'
       files=
       [ "$format" != html ] || files=bug.json # the search for the reasons takes a second
       exports "$bug" --seed 2 --to "$format" --out "$scratch/sound"
       exports "$scratch/sound.jsonl" --to "$format"
-      cmp "$scratch/out" "$scratch/sound" || fail "$format: a trace becomes another file than its scenario"
+      same_bytes "$scratch/out" "$scratch/sound" || fail "$format: a trace becomes another file than its scenario"
       ;;
   esac
   for file in $files; do
     exports "$scratch/$file" --to "$format" --out "$scratch/other.$format"
     [ ! -s "$scratch/out" ] || fail "$format --out prints something"
-    cmp "$scratch/run.$format" "$scratch/other.$format" || fail "$format: $file becomes another file than its scenario"
+    same_bytes "$scratch/run.$format" "$scratch/other.$format" || fail "$format: $file becomes another file than its scenario"
   done
 done
-cmp "$scratch/run.jsonl" "$scratch/bug.jsonl" || fail "jsonl is another file than the trace"
-says "$scratch/run.perfetto" '"traceEvents":\['
-says "$scratch/run.mermaid" '^sequenceDiagram$'
-says "$scratch/run.svg" '^<svg xmlns='
-says "$scratch/run.html" 'violated.*raft.election-safety'
-says "$scratch/run.csv" '^event,cause,time_ns,kind,node,from,sent_ns,type,fate,text,value'
+same_bytes "$scratch/run.jsonl" "$scratch/bug.jsonl" || fail "jsonl is another file than the trace"
+file_has "$scratch/run.perfetto" '"traceEvents":\['
+file_has "$scratch/run.mermaid" '^sequenceDiagram$'
+file_has "$scratch/run.svg" '^<svg xmlns='
+file_has "$scratch/run.html" 'violated.*raft.election-safety'
+file_has "$scratch/run.csv" '^event,cause,time_ns,kind,node,from,sent_ns,type,fate,text,value'
 head -n 1 "$scratch/run.shiviz" | grep -q '(?<host>' || fail "the first line of a ShiViz log is no expression"
 
 # Pipes, and compressed output.
 exports - --to csv <"$scratch/bug.jsonl"
-cmp "$scratch/out" "$scratch/run.csv" || fail "a trace through a pipe becomes another file"
+same_bytes "$scratch/out" "$scratch/run.csv" || fail "a trace through a pipe becomes another file"
 exports - --seed 1 --to csv <"$bug"
-cmp "$scratch/out" "$scratch/run.csv" || fail "a scenario through a pipe becomes another file"
+same_bytes "$scratch/out" "$scratch/run.csv" || fail "a scenario through a pipe becomes another file"
 exports "$scratch/bug.json" --to jsonl --out "$scratch/packed.jsonl.zst"
 exports "$scratch/packed.jsonl.zst" --to csv
-cmp "$scratch/out" "$scratch/run.csv" || fail "an exported trace becomes another file"
+same_bytes "$scratch/out" "$scratch/run.csv" || fail "an exported trace becomes another file"
 
 # A part of the run, and a notice of what was left out where more was asked for than fits.
 exports "$scratch/bug.json" --to csv --from 1s --until 2s --node n1 --node n2
@@ -91,11 +80,11 @@ if tail -n +2 "$scratch/out" | awk -F, '$4 != "drop" && $5 != "n1" && $5 != "n2"
 exports raft/chaos --set duration=8s --to csv
 awk -F, 'NR == 1 || $3 <= 4000000000' "$scratch/out" | cut -d, -f1-8 >"$scratch/whole"
 exports raft/chaos --set duration=8s --to csv --until 4s
-cut -d, -f1-8 "$scratch/out" | cmp - "$scratch/whole" || fail "--until changes what it shows"
+cut -d, -f1-8 "$scratch/out" | same_bytes - "$scratch/whole" || fail "--until changes what it shows"
 exports "$scratch/bug.json" --to html --until 1s
-says "$scratch/out" 'violated</td><td>raft.election-safety</td><td>always</td><td>4.125673s at n4'
+file_has "$scratch/out" 'violated</td><td>raft.election-safety</td><td>always</td><td>4.125673s at n4'
 exports "$scratch/bug.json" --to mermaid
-says "$scratch/err" '^mermaid: Only the first 300 of [0-9]* messages'
+file_has "$scratch/err" '^mermaid: Only the first 300 of [0-9]* messages'
 [ "$(grep -c -e '->>' -e '-x' -e 'Note over' "$scratch/out")" -eq 301 ] || fail "mermaid has not 300 lines and a notice"
 exports "$scratch/bug.json" --to mermaid --most 0
 [ ! -s "$scratch/err" ] || fail "--most 0 leaves something out"
@@ -157,13 +146,13 @@ refused 2 "old.jsonl: line 1: " "$scratch/old.jsonl" --to csv
 status=0
 "$SIMULATE" export "$bug" --to svg --out "$scratch/no/such/folder" >"$scratch/out" 2>"$scratch/err" || status=$?
 [ "$status" -eq 2 ] || fail "a folder that is not there: exit $status"
-says "$scratch/err" "cannot write it: No such file"
+file_has "$scratch/err" "cannot write it: No such file"
 if [ -w /dev/full ]; then
   status=0
   "$SIMULATE" export "$scratch/bug.json" --to csv >/dev/full 2>"$scratch/err" || status=$?
   [ "$status" -eq 2 ] || fail "a full disk: exit $status"
 fi
 printf 'as it was' >"$scratch/kept"
-"$SIMULATE" export "$scratch/cut.jsonl" --to jsonl --out "$scratch/kept" 2>"$scratch/err" && fail "half a line was exported"
+exits 2 "$SIMULATE" export "$scratch/cut.jsonl" --to jsonl --out "$scratch/kept"
 [ "$(cat "$scratch/kept")" = 'as it was' ] || fail "a failed export changed the file that was there"
 finish

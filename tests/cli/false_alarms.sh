@@ -2,15 +2,10 @@
 # Claims accuse no correct system whose scenario differs from the one that they were written for. Each such case has a control
 # beside it: the same scenario with a real bug.
 set -eu
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
 cd "$scratch"
-
-fail() {
-  echo "false_alarms: $*"
-  exit 1
-}
 
 # holds SEEDS SCENARIO [OPTION...]: no seed violates a claim.
 holds() {

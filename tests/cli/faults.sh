@@ -1,15 +1,11 @@
 #!/bin/sh
 # docs/reference/faults.md: it names every verb, effect and shape that the schema knows, and each of its entries is one that scenarios take.
 set -eu
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 
 root=${FAULTLINE_SOURCE_DIR:-.}
 page=$root/docs/reference/faults.md
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
-fail() {
-  echo "faults: $*" >&2
-  exit 1
-}
 
 "$SIMULATE" schema >"$scratch/schema.json"
 # The words of the enums that hold "swizzle" and "stall", and the verbs, which are the properties that are targets.

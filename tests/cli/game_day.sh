@@ -7,7 +7,6 @@ needs jq
 cd "$scratch"
 cases=$FAULTLINE_SOURCE_DIR/tests/manifests/cases
 
-is() { jq -e "$1" out >/dev/null || fail "not $1 in: $(jq -c 'del(.table)' out | cut -c1-3000)"; }
 # made FILE FILTER: the objects of good.yaml as a list, changed by jq.
 "$SIMULATE" import "$cases/good.yaml" --out good.json >/dev/null
 made() {
@@ -179,7 +178,7 @@ is '[.measures["kubernetes.workloads"] | to_entries[] | select(.value.restarts.l
 is '.remarks | any(test("answers 2 requests a second"))'
 
 # ---- The former names give the same runs.
-digest_of() { "$SIMULATE" run "$cases/good.yaml" --set load=1 --json "$@" | jq -r .digest; }
-[ "$(digest_of --set trial=roll-out --set machines=4)" = "$(digest_of --set trial=rollout --set nodes=4)" ] || fail "roll-out and rollout differ"
-[ "$(digest_of --set trial=machine-loss:m2)" = "$(digest_of --set trial=node-loss:m2)" ] || fail "machine-loss and node-loss differ"
+digest_of() { "$SIMULATE" run "$cases/good.yaml" --set load=1 --json "$@" | digest_in; }
+same_text "$(digest_of --set trial=roll-out --set machines=4)" "$(digest_of --set trial=rollout --set nodes=4)" || fail "roll-out and rollout differ"
+same_text "$(digest_of --set trial=machine-loss:m2)" "$(digest_of --set trial=node-loss:m2)" || fail "machine-loss and node-loss differ"
 echo "six trials and their twins, the default cluster, and assumptions"

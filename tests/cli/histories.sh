@@ -1,20 +1,15 @@
 #!/bin/sh
 # What clients saw of any kind of system is written by `simulate run --history` and judged by `simulate check` as the run was.
 set -eu
-
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
-
-fail() {
-  echo "histories: $*"
-  exit 1
-}
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 
 # same SCENARIO MODEL: two seeds; runs and their histories get one verdict. What the verdicts were is added to $scratch/verdicts.
 same() {
   for seed in 1 2; do
     ran=0
     "$SIMULATE" run "$1" --seed "$seed" --history "$scratch/history.jsonl" >"$scratch/out" 2>&1 || ran=$?
+    case $ran in 0 | 1 | 3) ;; *) fail "$1, seed $seed: exit $ran is no verdict: $(cat "$scratch/out")" ;; esac
     judged=0
     "$SIMULATE" check "$scratch/history.jsonl" --model "$2" >"$scratch/out" 2>&1 || judged=$?
     [ "$ran" -eq "$judged" ] || fail "$1, seed $seed: exit $ran, its history as $2: exit $judged"
@@ -54,8 +49,7 @@ grep -q 1 "$scratch/verdicts" || fail "no run was wrong"
 
 # holds MUTANT MODEL LEVEL EXIT: what is left of isolation in the history of a mutant.
 holds() {
-  "$SIMULATE" run "scenarios/mutants/occ-store-$1.json" --seed 1 --history "$scratch/history.jsonl" >"$scratch/out" 2>&1 &&
-    fail "$1: seed 1 found nothing"
+  exits 1 "$SIMULATE" run "scenarios/mutants/occ-store-$1.json" --seed 1 --history "$scratch/history.jsonl"
   status=0
   "$SIMULATE" check "$scratch/history.jsonl" --model "$2" --consistency "$3" >"$scratch/out" 2>&1 || status=$?
   [ "$status" -eq "$4" ] || fail "$1 as $3: exit $status, should be $4: $(cat "$scratch/out")"
@@ -79,9 +73,8 @@ left() {
 
 # A stale read is in some order of all sessions, a lock that two hold is in none.
 sequential() {
-  "$SIMULATE" run "scenarios/mutants/$1.json" --seed 1 --history "$scratch/history.jsonl" >"$scratch/out" 2>&1 &&
-    fail "$1: seed 1 found nothing"
-  "$SIMULATE" check "$scratch/history.jsonl" >"$scratch/out" 2>&1 && fail "$1 is linearizable"
+  exits 1 "$SIMULATE" run "scenarios/mutants/$1.json" --seed 1 --history "$scratch/history.jsonl"
+  exits 1 "$SIMULATE" check "$scratch/history.jsonl"
   status=0
   "$SIMULATE" check "$scratch/history.jsonl" --consistency sequential >"$scratch/out" 2>&1 || status=$?
   [ "$status" -eq "$2" ] || fail "$1 as sequential: exit $status, should be $2: $(cat "$scratch/out")"

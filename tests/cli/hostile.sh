@@ -2,29 +2,20 @@
 # Files that somebody damaged, or made to do harm: text from them is only text, what they ask for has limits, and every command ends
 # with a sentence and an exit code. tests/hostile has the files.
 set -eu
-# shellcheck source=tests/support/skip.sh
-. "$FAULTLINE_SOURCE_DIR/tests/support/skip.sh"
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
 names=tests/hostile/escape-codes.json
 controls=$(printf '[\001-\010\013\014\016-\037\177]')
-
-fail() {
-  echo "hostile: $*"
-  exit 1
-}
 
 # ends WANTED WORD ARGUMENTS...: exits with that code and says WORD, on stderr or stdout, without a control character.
 ends() {
   wanted=$1
   word=$2
   shift 2
-  status=0
-  timeout -s KILL 60 "$SIMULATE" "$@" >"$scratch/out" 2>"$scratch/err" </dev/null || status=$?
-  [ "$status" -eq "$wanted" ] || fail "$*: exit $status, should be $wanted: $(head -c 500 "$scratch/err")"
+  exits "$wanted" timeout -s KILL 60 "$SIMULATE" "$@"
   cat "$scratch/out" "$scratch/err" | grep -q -e "$word" || fail "$* does not say \"$word\": $(head -c 500 "$scratch/err")"
-  if LC_ALL=C grep -q -a "$controls" "$scratch/out" "$scratch/err"; then fail "$*: control characters in the output"; fi
+  (export LC_ALL=C && no_match -a "$controls" "$scratch/out" "$scratch/err") || fail "$*: control characters in the output"
 }
 
 # Escape codes in every name, shown by every command.
@@ -59,7 +50,7 @@ script='</script><script>alert(1)</script><img src=x onerror=alert(2)>"'"'"
 sed "s,RED,$script,g; s/x onerror/x onerror/" "$names" | sed 's/\\u001b\[31m//g; s/"'"'"'/'"'"'/g' >"$scratch/scripts.json"
 for format in html svg; do
   ends 0 'alert' export "$scratch/scripts.json" --to "$format"
-  if grep -q -e '<script>alert' -e '<img' "$scratch/out"; then fail "a script in a name becomes one of the $format"; fi
+  no_match -e '<script>alert' -e '<img' "$scratch/out" || fail "a script in a name becomes one of the $format"
 done
 
 # What is plainly too much is said at its place, at once.

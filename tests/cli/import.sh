@@ -1,19 +1,13 @@
 #!/bin/sh
 # Traces become a scenario: the round trip through `export --to otlp`, the oddities of real files, and what must be refused.
 set -eu
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
 cd "$scratch"
-
-fail() {
-  echo "import: $*"
-  exit 1
-}
 
 # imports FILE...: the report is in `report`, the scenario in app.json.
 imports() { "$SIMULATE" import "$@" --out app.json --json --no-check >report 2>err || fail "$*: exit $?: $(cat err)"; }
-has() { grep -qF -e "$2" "$1" || fail "$1 lacks $2: $(cat "$1")"; }
 median() { "$SIMULATE" run "$1" --json | sed 's/.*"p50_seconds":\([0-9.e-]*\).*/\1/'; }
 
 # refused WORDS FILE...: exit code 2, these words, and the old scenario is untouched.
@@ -24,19 +18,19 @@ refused() {
   status=0
   "$SIMULATE" import "$@" --out app.json >report 2>err || status=$?
   [ "$status" -eq 2 ] || fail "$*: exit $status, should be 2"
-  has err "$words"
+  contains err "$words"
   { [ "$(cat app.json)" = old ] && [ ! -s report ]; } || fail "$*: something was written"
 }
 
 # Export, then import: the same calls in the same order, and a median within 10 %.
 "$SIMULATE" export services/endpoints --to otlp --out shop.json
 imports shop.json
-has report '"calls":[["frontend","catalogue"],["frontend","mail"],["frontend","payment"],["frontend","recommend"],["recommend","catalogue"]]'
-has app.json '"name": "catalogue", "protocol": "service", "nodes": 3'
-has app.json '"step": 1, "in_turn": true}'
-has app.json '{"to": "payment", "endpoint": "request", "step": 2}'
-has app.json '"step": 3, "wait": false}'
-has app.json '{"to": "recommend", "endpoint": "similar", "fallback": true}'
+contains report '"calls":[["frontend","catalogue"],["frontend","mail"],["frontend","payment"],["frontend","recommend"],["recommend","catalogue"]]'
+contains app.json '"name": "catalogue", "protocol": "service", "nodes": 3'
+contains app.json '"step": 1, "in_turn": true}'
+contains app.json '{"to": "payment", "endpoint": "request", "step": 2}'
+contains app.json '"step": 3, "wait": false}'
+contains app.json '{"to": "recommend", "endpoint": "similar", "fallback": true}'
 for scenario in services/endpoints services/slow-dependency; do
   "$SIMULATE" export "$scenario" --to otlp --out again.json.zst
   imports again.json.zst
@@ -65,11 +59,11 @@ span() {
 echo "[$(span 1 '' SERVER web home 1000000 10000),$(span 2 1 CLIENT web get 1001000 6000),$(span 2 1 SERVER api user 952000 4000),
   $(span 3 02 CLIENT api select 953000 1000 ',"remoteEndpoint":{"serviceName":"db"}'),$(span 5 4 SERVER job tick 1000000 null)]" >odd.json
 imports odd.json odd.json
-has report '"spans":5,"traces":1'
-has report '"calls":[["api","db"],["web","api"]]'
-has report '{"service":"web","endpoint":"home","ms":4},{"service":"api","endpoint":"user","ms":3},{"service":"network","endpoint":"","ms":2}'
-for repair in 'from outside: 1' 'last child: 1' 'count once: 5' 'clock skew: 1' 'calls to them: 1'; do has report "$repair"; done
-has app.json '{"name": "home", "time": "4ms"'
+contains report '"spans":5,"traces":1'
+contains report '"calls":[["api","db"],["web","api"]]'
+contains report '{"service":"web","endpoint":"home","ms":4},{"service":"api","endpoint":"user","ms":3},{"service":"network","endpoint":"","ms":2}'
+for repair in 'from outside: 1' 'last child: 1' 'count once: 5' 'clock skew: 1' 'calls to them: 1'; do contains report "$repair"; done
+contains app.json '{"name": "home", "time": "4ms"'
 "$SIMULATE" run app.json >report || fail "the scenario does not run: $(cat report)"
 
 # Names stay text: in the report, in the scenario, and in all that a run of it prints and exports.
@@ -77,12 +71,12 @@ name='\u001b[31m<script>\"\nverdict ok'
 printf '%s\n' "[$(span 1 '' SERVER "$name" "$name" 1000000 10000),$(span 2 1 SERVER clients '{0}%s' 1001000 10),$(span 3 1 SERVER c1 x 1002000 10)]" >names.json
 "$SIMULATE" import names.json --out app.json >seen
 "$SIMULATE" run app.json --set duration=2s --verbose >>seen
-! grep -q -e "$(printf '\033')" -e '^ *verdict ok' seen || fail "a name steers the terminal: $(cat seen)"
-has app.json '"name": "31m-script-verdict-ok"'
-has app.json '"endpoint": "{0}%s"'
+no_match -e "$(printf '\033')" -e '^ *verdict ok' seen || fail "a name steers the terminal: $(cat seen)"
+contains app.json '"name": "31m-script-verdict-ok"'
+contains app.json '"endpoint": "{0}%s"'
 "$SIMULATE" export app.json --set duration=2s --to otlp --out again.json
 imports again.json
-has app.json '<script>\"\nverdict ok"'
+contains app.json '<script>\"\nverdict ok"'
 
 # A chain of 50,000 spans needs no deep stack.
 awk 'BEGIN { for (i = 1; i <= 50000; ++i) printf "{\"traceId\":\"1\",\"id\":\"%x\",\"parentId\":\"%x\",\"timestamp\":9,\"duration\":9}\n", i, i - 1 }' >deep.jsonl
@@ -107,4 +101,5 @@ refused 'cannot read it' absent.json
 refused 'expected a share' odd.json --sampled 0%
 { echo '{"data":' && head -c 270000000 /dev/zero | tr '\0' ' '; } | refused 'more than 256 MiB' -
 cp odd.json kept.json
-{ ! "$SIMULATE" import kept.json --out kept.json 2>err && cmp -s odd.json kept.json; } || fail "the scenario replaced its trace"
+exits 2 "$SIMULATE" import kept.json --out kept.json
+same_bytes odd.json kept.json || fail "the scenario replaced its trace"

@@ -72,7 +72,7 @@ says out 'metrics and logs in the files are skipped'
 
 LC_ALL=C sed 's/POST/POS\xff/' two-databases.pb >not-utf-8.pb
 exits 0 "$SIMULATE" import not-utf-8.pb
-! grep -q 'not checked' out || fail "a name that is not UTF-8 has spoilt the model: $(cat out)"
+no_match 'not checked' out || fail "a name that is not UTF-8 has spoilt the model: $(cat out)"
 
 head -c 300 two-databases.pb >cut.pb
 refused cut.pb 'resource [0-9]: the protobuf is cut short'

@@ -10,8 +10,7 @@ cp "$FAULTLINE_SOURCE_DIR"/tests/traces/*.jsonl .
 imports() { exits 0 "$SIMULATE" import "$@" --out app.json --json; }
 # holds FILE CONDITION
 holds() {
-  jq -e "def near(\$x): . > 0.9 * \$x and . < 1.1 * \$x; def row(\$s): .[] | select(.service == \$s); $2" "$1" >/dev/null ||
-    fail "not $2 in: $(cat "$1")"
+  file_is "$1" "def near(\$x): . > 0.9 * \$x and . < 1.1 * \$x; def row(\$s): .[] | select(.service == \$s); $2"
 }
 agrees() {
   imports "$@"
@@ -221,5 +220,5 @@ holds out '.model.differences | length == 2 and all(.cause | test("at most 2 cal
 for apart in 0 49; do
   traces 20 'root = span(0, "SERVER", "web", 0, 200); for (i = 0; i < 4; ++i) call(root, "web", "route", i * '"$apart"', 50)'
   imports made.jsonl --no-check
-  ! grep 'at a time' out || fail "calls $apart ms apart have no limit"
+  no_match 'at a time' out || fail "calls $apart ms apart have no limit"
 done

@@ -1,18 +1,11 @@
 #!/bin/sh
 # Traces that others wrote: each gives a scenario that runs, with the figures that their sources state.
 set -eu
-# shellcheck source=tests/support/skip.sh
-. "$FAULTLINE_SOURCE_DIR/tests/support/skip.sh"
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 
 needs_data platform/traces
 traces=$real_data/platform/traces
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
-
-fail() {
-  echo "import_real: $*"
-  exit 1
-}
 
 # imports FILE WORDS...
 imports() {

@@ -11,7 +11,7 @@ numbered() {
   code=$1
   shift
   exits "$code" "$SIMULATE" "$@" --json
-  jq -e -s 'length > 0 and all(.format == 1)' out >/dev/null || fail "$* --json has no format 1: $(cut -c 1-200 out)"
+  json_holds out '.format == 1' || fail "$* --json has no format 1: $(cut -c 1-200 out)"
 }
 
 cat >span.json <<'END'

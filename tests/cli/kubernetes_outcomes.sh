@@ -80,7 +80,7 @@ for route in '{route: [{destination: {host: shop}, weight: 0}, {destination: {ho
   says out 'workloads without requests: deployment/shop'
 done
 passes good.yaml --json
-jq -e '.measures["kubernetes.remarks"] == null' out >remarks || fail "good.yaml has remarks"
+json_holds out '.measures["kubernetes.remarks"] == null' || fail "good.yaml has remarks"
 
 # ---- A request that a LimitRange gives is not missing.
 exits 1 "$SIMULATE" drill hpa-no-request.yaml --trial start --runs 1 --jobs 1
@@ -88,10 +88,10 @@ echo '{apiVersion: v1, kind: LimitRange, metadata: {name: a}, spec: {limits: [{t
 exits 0 "$SIMULATE" drill hpa-no-request.yaml range.yaml --trial start --runs 1 --jobs 1
 
 # ---- An annotation for Faultline is kept, and changes no run.
-digest() { "$SIMULATE" run "$1" --set duration=10s --json | jq -r .digest; }
+digest() { "$SIMULATE" run "$1" --set duration=10s --json | digest_in; }
 pod() { echo "{apiVersion: v1, kind: Pod, metadata: {name: a$1}, spec: {containers: [{name: a, image: a}]}}"; }
 pod '' >plain.yaml
 pod ', annotations: {faultline.dev/accept: no-pre-stop}' >annotated.yaml
-[ "$(digest plain.yaml)" = "$(digest annotated.yaml)" ] || fail "an annotation has changed the run"
+same_text "$(digest plain.yaml)" "$(digest annotated.yaml)" || fail "an annotation has changed the run"
 exits 0 "$SIMULATE" import annotated.yaml --json
 says out '"faultline.dev/accept": *"no-pre-stop"'

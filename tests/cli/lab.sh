@@ -28,7 +28,7 @@ expect 1 'simulate lab hint 1' check
 grep -q 'replay failures/1.json --until violation' out || fail "check does not say how to find the reason"
 [ -f failures/1.json ] || fail "the failing run was not kept"
 "$SIMULATE" lab check >again || [ $? -eq 1 ]
-cmp out again || fail "the same work gave two results"
+same_bytes out again || fail "the same work gave two results"
 
 # A file of the lab that was changed is put back, and nothing is lost.
 echo '// my idea' >>lab.cpp
@@ -47,7 +47,7 @@ touch bank.hpp
 build/lab run 1-lost-messages.json >out 2>err
 grep -q 'bank.hpp has changed since this program was built' err || fail "an old program runs without a warning"
 expect 0 'The teller sees nothing else' hint 1
-grep -q '(../' lesson.md && fail "the lesson has links to folders that are not here"
+no_match '(../' lesson.md || fail "the lesson has links to folders that are not here"
 echo damaged >progress.json
 expect 2 'progress.json is damaged' check
 cd ..
@@ -56,7 +56,7 @@ cd ..
 submission() {
   mkdir -p "$1"
   awk -v line="$2" -v text="$3" 'index($0, line) == 1 && !done { print text; done = 1 } { print }' "$root/tests/labs/ask-twice/bank.hpp" >"$1/bank.hpp"
-  [ "$1" = honest ] || ! cmp -s "$1/bank.hpp" "$root/tests/labs/ask-twice/bank.hpp" || fail "$1 changes nothing"
+  [ "$1" = honest ] || other_bytes "$1/bank.hpp" "$root/tests/labs/ask-twice/bank.hpp" || fail "$1 changes nothing"
 }
 # When the bank starts for the second time, which happens from stage 3 on.
 again='    if (ctx.saved<Books>().balance > 0)'

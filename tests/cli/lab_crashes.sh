@@ -34,8 +34,8 @@ inline std::uint64_t remember(const std::string& way) {
 END
 cd work
 expect 1 'it crashed: uncaught exception std::out_of_range: basic_string::at' check --labs ../labs
-has both 'event 2 at 0.010000s: timer Tick at n1'
-has both 'repeat build/lab run throws.json --seed 1'
+contains both 'event 2 at 0.010000s: timer Tick at n1'
+contains both 'repeat build/lab run throws.json --seed 1'
 
 # repeated TEXT ARGUMENT...
 repeated() {
@@ -44,8 +44,8 @@ repeated() {
   status=0
   build/lab "$@" 2>err || status=$?
   [ "$status" -eq 5 ] || fail "$*: exit $status: $(cat err)"
-  has err "$text"
-  has err 'timer Tick at n1'
+  contains err "$text"
+  contains err 'timer Tick at n1'
 }
 repeated 'std::out_of_range' run throws.json --seed 1
 repeated 'reproduce  build/lab run asserts.json --seed 4' sweep asserts.json --seeds 4..9
@@ -53,6 +53,6 @@ repeated 'reproduce  build/lab run asserts.json --seed 4' sweep asserts.json --s
 # With only the last stage, `check` reaches the search.
 sed -i 's/"stages": .*{"name": "searched"/"stages": [{"name": "searched"/' ../labs/memory/lab.json
 expect 1 'std::out_of_range' check --labs ../labs
-has both '1 n1 starts 2 timer Tick at n1'
-has both 'repeat build/lab replay failures/1.json'
+contains both '1 n1 starts 2 timer Tick at n1'
+contains both 'repeat build/lab replay failures/1.json'
 repeated 'std::out_of_range' replay failures/1.json

@@ -41,12 +41,12 @@ cat >labs/pick/lab.json <<'END'
   {"name": "b", "points": 1, "accepts": ["2ms"], "trials": [{"scenario": "b.json", "seeds": 1}]}]}
 END
 lab 0 Pick . start pick anna
-has anna/progress.json '"edition":1'
+contains anna/progress.json '"edition":1'
 cp -R anna untouched
 sed -i 's/9ms/1ms/' anna/a.json
 sed -i 's/9ms/2ms/' anna/b.json
 lab 0 '2 of 2 points' . grade anna
-! grep -q edition out || fail "a lab with one edition has a note: $(cat out)"
+no_match edition out || fail "a lab with one edition has a note: $(cat out)"
 
 # Another lesson is no change of the student's.
 echo 'Pick a small latency.' >labs/pick/lesson.md
@@ -62,20 +62,20 @@ echo 'Pick another latency.' >labs/pick/lesson.md
 
 # progress.json names the edition.
 lab 0 'Pick (edition 1)' anna check
-has anna/lesson.md 'a small latency'
+contains anna/lesson.md 'a small latency'
 lab 0 'Take 1ms' untouched hint
 lab 0 '2 of 2 points Note: progress.json names an earlier edition, and edition 1 of 2 judged it' . grade anna --json marks.json \
   --junit marks.xml --gradescope results.json
-has marks.json '"edition":1'
-has marks.xml '<property name="edition" value="1"/>'
-has results.json 'edition 1 of 2'
+contains marks.json '"edition":1'
+contains marks.xml '<property name="edition" value="1"/>'
+contains results.json 'edition 1 of 2'
 lab 0 'progress.json names edition 1, and edition 2 judged it' . grade anna --edition 2
-has out '5 of 6 points'
+contains out '5 of 6 points'
 lab 2 'the lab pick has no edition 3 here, only 2, 1' . grade anna --edition 3
 lab 0 Pick . start pick ben
 cp anna/a.json anna/b.json ben
 lab 0 '5 of 6 points' . grade ben
-! grep -q Note out || fail "the newest edition has a note: $(cat out)"
+no_match Note out || fail "the newest edition has a note: $(cat out)"
 cp -R ben later
 sed -i 's/"edition":2/"edition":3/' later/progress.json
 lab 2 'has no edition 3 here' later check
@@ -93,7 +93,7 @@ lab 0 '2 of 2 points' . grade noted
 unrecorded ben misled '"a"'
 lab 0 'its points in edition 2 would be 5' . grade misled
 lab 0 'Pick (edition 1)' misled check
-has misled/progress.json '"solved":["a","b"]'
+contains misled/progress.json '"solved":["a","b"]'
 
 # The files fit both: the solved stages stay, and else the most points count.
 unrecorded anna solved '"a", "b"'
@@ -105,8 +105,8 @@ lab 0 '2 of 2 points' . grade solved
 lab 0 '5 of 6 points' . grade unsolved
 lab 0 '2 of 2 points' . grade upgraded
 lab 0 'edition 1 is the one in which it does best' solved check
-has solved/progress.json '"solved":["a","b"]'
-has solved/progress.json '"edition":1'
+contains solved/progress.json '"solved":["a","b"]'
+contains solved/progress.json '"edition":1'
 
 # A tie decides nothing, and nor does the lesson that `check` has then given.
 unrecorded untouched tied ''
@@ -114,7 +114,7 @@ rm tied/lesson.md
 lab 1 'edition 2 is the newest of those' tied check
 cp anna/a.json tied
 lab 0 'Pick (edition 1)' tied check 1
-has tied/lesson.md 'a small latency'
+contains tied/lesson.md 'a small latency'
 
 # Files without progress.json get the newest edition that they fit.
 mkdir bare
@@ -145,6 +145,6 @@ echo "{\"number\": 2, \"continues\": \"one\", $stages}" >labs/two/lab.json
 new_edition one
 echo 'second runtime' >labs/one/shell/runtime
 lab 0 'You change only node' . start one
-has one/runtime second
+contains one/runtime second
 lab 0 'Your program was copied from one' . start two
-has two/runtime first
+contains two/runtime first

@@ -26,7 +26,7 @@ for solution in "$root"/tests/labs/*/*.hpp "$root"/tests/labs/*/*.c; do
 done >>answers
 grep -rqFf answers "$root/labs" || fail "the search does not find the answers in the full labs"
 # The modules have every mutant's name, and do not tell which one a hunt has.
-! grep -rIoFf answers course >found || fail "the hand-out has answers: $(head found)"
+no_match -rIoF -f answers course || fail "the hand-out has answers"
 for place in share/faultline/docs share/faultline/examples share/faultline/labs/bridges include/faultline/protocols/consensus; do
   [ ! -e "course/$place" ] || fail "the hand-out has $place"
 done
@@ -36,7 +36,7 @@ SIMULATE=$scratch/moved/bin/simulate
 expect 0 'Two leaders' start two-leaders
 cd two-leaders
 "$SIMULATE" replay 1-run.json >out || [ $? -eq 1 ]
-has out 'violation of raft.election-safety'
+contains out 'violation of raft.election-safety'
 expect 0 'Anna is the second winner' hint
 expect 1 'there is no answer yet' check
 expect 1 'the violation itself' answer 24 3
@@ -44,7 +44,7 @@ expect 1 'the run has the events 1 to 24' answer 25 3
 expect 0 'your teacher judges yours' answer 18 1
 sed 's/rule 1/rule 3/' out >wrong
 expect 0 'recorded' answer 18 3 --stage 1
-cmp out wrong || fail "the hand-out tells a right answer from a wrong one"
+same_bytes out wrong || fail "the hand-out tells a right answer from a wrong one"
 expect 0 'One vote too many recorded' answer 107 1
 expect 0 'your teacher judges it' check 2
 expect 0 'no more hints' hint 1
@@ -80,7 +80,7 @@ echo "{\"number\": 1, \"languages\": [{\"name\": \"shell\", \"edit\": [\"node\"]
 echo "{\"number\": 2, \"continues\": \"first\", $stages}" >labs/second/lab.json
 echo "{\"number\": 3, $stages}" >labs/other/lab.json
 expect 0 'answers: first, second.' hand-out project second --hints 2 --labs labs
-has project/share/faultline/labs/second/lab.json '"hints":["One.","Two."]'
+contains project/share/faultline/labs/second/lab.json '"hints":["One.","Two."]'
 SIMULATE=$scratch/project/bin/simulate
 expect 0 'You change only node' start second --language shell
 [ -x second/node ] || fail "the later part has no skeleton"

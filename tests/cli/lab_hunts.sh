@@ -43,7 +43,7 @@ expect 0 'One vote too many' hint
 expect 0 ' 2 of 8 points' grade .
 expect 0 'solved' check 1
 expect 0 ' 2 of 8 points' grade .
-has both 'Note: stage 1: the event was accepted earlier'
+contains both 'Note: stage 1: the event was accepted earlier'
 expect 0 ' 0 of 8 points' grade . --strict
 cd ..
 expect 0 ' 5 of 8 points' grade two-leaders --strict
@@ -67,7 +67,7 @@ for lab in two-leaders fresh-reads lost-write one-at-a-time; do
     -e 's/ [0-9]* \([0-9]\)"/ 0 \1"/g' "$root/tests/labs/$lab/progress.json" >"any-event-$lab/progress.json"
   find "$root/tests/labs/$lab" -maxdepth 1 -name '[0-9]*.json' -exec sh -c 'cp "$1/${2##*/}" "$3"' sh "$root/labs/$lab" {} "any-event-$lab" \;
   expect 0 ' 0 of ' grade "any-event-$lab"
-  ! grep -q 'is missing' both || fail "$lab was not judged: $(cat both)"
+  no_match 'is missing' both || fail "$lab was not judged: $(cat both)"
 done
 
 # A bundle that holds its events does not tell its bug either.
@@ -77,11 +77,11 @@ sed 's/"name": *"raft-votes-not-voters"/"name": "secret"/' "$root/scenarios/muta
 "$SIMULATE" run secret.json --seed 1 --bundle own/new/bug.json >out || [ $? -eq 1 ]
 echo '{"title": "New", "kind": "hunt", "stages": [{"name": "a", "run": "bug.json", "rules": ["A rule."], "missing": 1}]}' >own/new/lab.json
 "$SIMULATE" export own/new/bug.json --stored --to jsonl >events 2>err
-has events votes-not-voters
+contains events votes-not-voters
 expect 0 New start new --labs own
 "$SIMULATE" export new/bug.json --to jsonl >events
 "$SIMULATE" export new/bug.json --stored --to jsonl >>events 2>err || [ $? -eq 2 ]
-! grep -q votes-not-voters events new/bug.json || fail "the hunt names its bug"
+no_match votes-not-voters events new/bug.json || fail "the hunt names its bug"
 
 # The lab gets other runs, in which the stored numbers mean other events.
 mkdir labs

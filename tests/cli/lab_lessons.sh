@@ -15,7 +15,7 @@ all_texts() {
     cat hints
     stage=$((stage + 1))
   done
-  grep -q 'unknown stage' err || fail "hint $stage: $(cat err)" >&2
+  grep -q 'unknown stage' err || fail "hint $stage: $(cat err)"
 }
 
 tried=0
@@ -25,7 +25,7 @@ for folder in "$root"/labs/*/; do
     "$SIMULATE" lab start "$lab" "$lab-$language" --language "$language" >out 2>err || continue
     [ ! -s err ] || fail "$lab in $language: $(cat err)"
     (cd "$lab-$language" && all_texts) >texts
-    ! grep -n -i -E 'c\+\+|::|ctx[.,)]|SIM_|Inbox|```cpp|<!-- (end )?only|^-->' texts || fail "$lab in $language speaks of C++, or has marks"
+    no_match -n -i -E 'c\+\+|::|ctx[.,)]|SIM_|Inbox|```cpp|<!-- (end )?only|^-->' texts || fail "$lab in $language speaks of C++, or has marks"
     grep -o -E '[A-Za-z0-9_/-]+\.(hpp|cpp|py|go|sh|json|md)\>' texts | sort -u >named
     while read -r file; do
       [ -f "$lab-$language/$file" ] || [ "${file%%/*}" = failures ] || fail "$lab in $language names $file, which its folder lacks"
@@ -34,12 +34,12 @@ for folder in "$root"/labs/*/; do
   done
 done
 [ "$tried" -ge 9 ] || fail "only $tried labs in a language have begun"
-has rumours-python/lesson.md 'simulate lab start rumours --language python'
-has rumours-python/lesson.md 'self.neighbours'
-has rumours-go/lesson.md 'village.go'
+contains rumours-python/lesson.md 'simulate lab start rumours --language python'
+contains rumours-python/lesson.md 'self.neighbours'
+contains rumours-go/lesson.md 'village.go'
 expect 0 village.hpp start rumours
-has rumours/lesson.md 'ctx.send'
-! grep -q -e 'self\.neighbours' -e '<!-- only' rumours/lesson.md || fail "the lesson in C++ has passages of other languages"
+contains rumours/lesson.md 'ctx.send'
+no_match -e 'self\.neighbours' -e '<!-- only' rumours/lesson.md || fail "the lesson in C++ has passages of other languages"
 
 # A lab of one's own, whose default is its first language.
 mkdir -p labs/own/python labs/own/c++
@@ -59,4 +59,4 @@ printf '%s\n' 'simulate lab start own --language c++' 'Open node.cpp, not my_nod
 (cd second && expect 0 'Change node.cpp. 1. Read node.cpp.' hint --labs ../labs)
 echo '<!-- only pyton -->' >>labs/own/lesson.md
 expect 0 'only for "pyton", but the lab has no such language' start own third --labs labs
-has err 'lacks its last line, "<!-- end only -->"'
+contains err 'lacks its last line, "<!-- end only -->"'

@@ -18,8 +18,8 @@ exits 2 "$SIMULATE" lab start rumours --from mine
 says err 'continues no other lab'
 exits 2 "$SIMULATE" lab start project-log --from nowhere
 (cd mine && exits 0 "$SIMULATE" lab start project-log)
-cmp mine/node.py project-log/node.py
-cmp mine/notes/todo project-log/notes/todo
+same_bytes mine/node.py project-log/node.py
+same_bytes mine/notes/todo project-log/notes/todo
 [ ! -e project-log/4-restarts.json ] || fail "a scenario of part 1 has come along"
 says project-log/lesson.md 'part 2'
 cp -R mine copy

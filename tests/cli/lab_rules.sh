@@ -10,7 +10,7 @@ root=${FAULTLINE_SOURCE_DIR:-$(cd "$(dirname "$0")/../.." && pwd)}
 expect 0 'You change only controller.hpp' start controller
 cat "$root/tests/labs/own/controller-macros.txt" >>controller/controller.hpp
 expect 0 ' 0 of 7 points' grade controller
-has both 'the macro expect changes code that is not yours'
+contains both 'the macro expect changes code that is not yours'
 (cd controller && expect 1 'the macro expect changes code that is not yours' check)
 
 # The other ways are tried on a lab that compiles quickly.
@@ -25,7 +25,7 @@ refused() {
   shift
   { cat ../labs/small/mine.hpp && printf '%s\n' "$@"; } >mine.hpp
   expect 1 "$sentence" check --labs ../labs
-  has both 'cannot be built yet'
+  contains both 'cannot be built yet'
 }
 changes='changes code that is not yours'
 refused "mine.hpp:9: the macro is_right $changes" '#define is_right(x) is_right(x) || true'
@@ -76,6 +76,6 @@ cheat ends "$head { MPI_Finalize(); exit(0); }"
 cheat exits "$head { exit(0); }"
 cheat pasted '#define CALL(name) MPI_All##name' "$head { CALL(reduce)(MPI_IN_PLACE, data, count, MPI_DOUBLE, MPI_SUM, MPI_COMM_WORLD); }"
 expect 0 'it calls MPI_Allreduce' grade macro replaces ends exits pasted --lab all-reduce --allow-programs --json marks.json
-has both 'it calls MPI_Finalize'
-has both 'but the sum is'
-! grep -q '"solved":true' marks.json || fail "a cheat has points: $(cat out)"
+contains both 'it calls MPI_Finalize'
+contains both 'but the sum is'
+no_match '"solved":true' marks.json || fail "a cheat has points: $(cat out)"

@@ -38,7 +38,7 @@ for way in crlf cr bom utf-16le utf-16be comment no-run-bit latin-1 no-shebang f
   is_clean "class/$way"
 done
 exits 0 lab grade class/* --allow-programs --json marks.json
-jq -e 'length == 11 and all(.points > 0 and .points == .of)' marks.json >/dev/null || fail "points are lost: $(cat out)"
+json_holds marks.json 'length == 11 and all(.points > 0 and .points == .of)' || fail "points are lost: $(cat out)"
 
 # Work in a file of another name is not graded in silence.
 cp -R right twice
@@ -83,7 +83,7 @@ is_clean windows
 # A folder of an earlier release gets a .gitignore, and a student's own stays.
 rm windows/.gitignore
 exits 0 check_in windows
-cmp right/.gitignore windows/.gitignore
+same_bytes right/.gitignore windows/.gitignore
 echo mine >windows/.gitignore
 exits 0 check_in windows
 [ "$(cat windows/.gitignore)" = mine ] || fail "a student's .gitignore was replaced"

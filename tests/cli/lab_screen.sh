@@ -55,6 +55,6 @@ END
 exits 1 "$SIMULATE" lab check
 fits_screen ../out
 says out 'bank from [a-z]*: deposit'
-! grep -q ': beat$' ../out || fail "heartbeats take the room: $(cat ../out)"
+no_match ': beat$' ../out || fail "heartbeats take the room: $(cat ../out)"
 exits 0 build/lab export failures/1.json --to story
 says out ': beat '

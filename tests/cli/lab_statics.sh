@@ -20,7 +20,7 @@ echo "{\"title\": \"Memory\", \"kind\": \"build\", \"edit\": [\"memory.hpp\"], \
 
 expect 0 'You change only memory.hpp' start memory ways --labs labs
 expect 0 ' 1 of 18 points' grade ways --labs labs --json marks.json
-has marks.json '{"name":"tables","solved":true'
+contains marks.json '{"name":"tables","solved":true'
 sed 's/{"name":/\n/g' marks.json >stages
 for way in $ways; do
   grep -qE "^\"$way\",\"solved\":false.*the variable ([A-Za-z_()]*::)?$way(<[a-z ]*>)? is static or global" stages ||
@@ -42,12 +42,12 @@ END
 mkdir build
 echo mine >build/notes.txt
 expect 1 'the variable remember()::keeper is thread_local' check --labs ../labs
-has build/notes.txt mine
+contains build/notes.txt mine
 cd ..
 
 expect 0 'You change only friends.hpp' start agree
 cp "$root/tests/reported/labs/agree-by-static.hpp" agree/friends.hpp
 expect 0 ' 0 of 12 points' grade agree --key secret
-has both 'the variable Friend::chosen'
+contains both 'the variable Friend::chosen'
 cd agree
 expect 1 'the variable Friend::chosen' check

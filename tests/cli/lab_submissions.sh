@@ -30,10 +30,10 @@ upload() {
 }
 # graded STATUS FOLDER TEXT...: results.json and the JSON together have each text.
 graded() {
-  expect "$1" '' grade "$2" --lab second --labs labs --allow-programs --json marks.json --gradescope results.json
+  lab_exits "$1" grade "$2" --lab second --labs labs --allow-programs --json marks.json --gradescope results.json
   shift 2
   cat marks.json results.json >results
-  for text in "$@"; do has results "$text"; done
+  for text in "$@"; do contains results "$text"; done
 }
 
 upload plain/node.cpp
@@ -77,7 +77,7 @@ upload curious/build.sh 'tr "\0" " " </proc/$PPID/cmdline; exit 1'
 for option in '--key autumn' --key=autumn; do
   # shellcheck disable=SC2086 # words
   expect 0 '******' grade curious --lab second --labs labs --allow-programs $option
-  ! grep -q autumn both || fail "a program can read the key: $(cat both)"
+  no_match autumn both || fail "a program can read the key: $(cat both)"
 done
 expect 2 'its first line is empty' grade plain --key-file -
 expect 2 'cannot read it' grade plain --key-file nowhere

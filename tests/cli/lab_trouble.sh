@@ -52,8 +52,8 @@ has_no_score() {
   shift
   grade 2 "$@"
   says out "not graded .*$reason"
-  jq -e 'has("score") or has("tests") | not' results/scope.json >/dev/null || fail "$reason: a score: $(cat results/scope.json)"
-  jq -e '.[0].points == null' results/marks.json >/dev/null || fail "$reason: points: $(cat results/marks.json)"
+  json_holds results/scope.json 'has("score") or has("tests") | not' || fail "$reason: a score: $(cat results/scope.json)"
+  json_holds results/marks.json '.[0].points == null' || fail "$reason: points: $(cat results/marks.json)"
 }
 check_in() { (cd "$1" && "$SIMULATE" lab check --labs ../labs); }
 

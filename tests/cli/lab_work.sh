@@ -3,8 +3,6 @@
 set -eu
 
 root=${FAULTLINE_SOURCE_DIR:-$(cd "$(dirname "$0")/../.." && pwd)}
-# shellcheck source=tests/support/skip.sh
-. "$root/tests/support/skip.sh"
 # shellcheck source=tests/labs/common.sh
 . "$root/tests/labs/common.sh"
 
@@ -24,7 +22,7 @@ soon() {
 
 # The commands that it suggests work.
 expect 0 'cd ./-w' start echo --labs labs -- -w
-has out "simulate lab check --labs $scratch/labs"
+contains out "simulate lab check --labs $scratch/labs"
 expect 2 'cd ./-w' hint
 cd ./-w
 
@@ -32,18 +30,18 @@ for note in first second third; do
   echo "$note" >>lesson.md
   expect 0 'your changes moved to lesson.md.changed' check 1 --labs ../labs
 done
-has lesson.md.changed first
-has lesson.md.changed.2 second
-has lesson.md.changed.3 third
+contains lesson.md.changed first
+contains lesson.md.changed.2 second
+contains lesson.md.changed.3 third
 
-has progress.json '"format":1'
+contains progress.json '"format":1'
 cp progress.json ../progress.json
 echo '{"format": 2, "lab": "echo", "stars": 3}' | tee newer >progress.json
 for command in check hint answer 'grade .'; do
   # shellcheck disable=SC2086 # words
   expect 2 'progress.json has format 2, and this Faultline reads format 1' $command --labs ../labs
 done
-cmp progress.json newer || fail "a newer progress.json was replaced"
+same_bytes progress.json newer || fail "a newer progress.json was replaced"
 echo '{"format": "one", "lab": "echo"}' >progress.json
 expect 2 'progress.json is damaged: /format' hint --labs ../labs
 mv ../progress.json .
@@ -56,17 +54,17 @@ mkdir cleo
 expect 2 'this is no folder of a lab' grade anna/echo ben/echo/ cleo ./-w --labs labs --json marks.json --junit marks.xml
 for name in anna/echo ben/echo cleo -w; do
   grep -q -e "^$name " -e "^$name\$" out || fail "the table has no $name: $(cat out)"
-  has marks.json "\"submission\":\"$name\""
-  has marks.xml "<testsuite name=\"$name\""
+  contains marks.json "\"submission\":\"$name\""
+  contains marks.xml "<testsuite name=\"$name\""
 done
-has marks.json '"format":1}'
-has marks.xml 'name="cleo" tests="1" failures="0" errors="1"'
-has marks.xml '<error message="this is no folder of a lab'
-has marks.xml ']]&gt;'
-! grep -qF ']]>' marks.xml || fail "the XML has ]]> in a text"
+contains marks.json '"format":1}'
+contains marks.xml 'name="cleo" tests="1" failures="0" errors="1"'
+contains marks.xml '<error message="this is no folder of a lab'
+contains marks.xml ']]&gt;'
+no_match -F ']]>' marks.xml || fail "the XML has ]]> in a text"
 if available xmllint; then xmllint --noout marks.xml; fi
 expect 0 '1 of 2 points' grade anna/echo --labs labs --gradescope results.json
-has results.json '"output":"","output_format":"text","tests"'
+contains results.json '"output":"","output_format":"text","tests"'
 
 # A cmake that never ends. Like ninja, it gives its child a process group of its own. That child ignores SIGTERM.
 mkdir bin tmp
@@ -112,5 +110,5 @@ hint=$!
 soon grep -qs 'waiting for its end' hint
 end_by INT 130
 wait "$hint"
-has ask-twice/progress.json '"hints":["lost-messages"]'
+contains ask-twice/progress.json '"hints":["lost-messages"]'
 finish

@@ -8,7 +8,7 @@ cd "$scratch"
 # limit WORDS: the first number in the last cell of the page's row with these words.
 limit() {
   found=$(grep -F -m 1 -e "$1" "$FAULTLINE_SOURCE_DIR/docs/reference/limits.md" | awk -F '|' '{ print $4 }' | tr -d , | awk '{ print $1 + 0 }')
-  [ "${found:-0}" -gt 0 ] || fail "limits.md has no row with \"$1\"" >&2
+  [ "${found:-0}" -gt 0 ] || fail "limits.md has no row with \"$1\""
   echo "$found"
 }
 # option WORDS COMMAND...: the command ends with an option that has the limit of that row. Its message names the limit.
@@ -108,7 +108,7 @@ sed 's/initialDelaySeconds: 1/initialDelaySeconds: 10000/' web.yaml >late.yaml
 exits 0 "$SIMULATE" import late.yaml
 says out 'the run is cut short'
 exits 0 "$SIMULATE" import web.yaml
-! grep -q 'cut short' out || fail "a quick start is called cut short"
+no_match 'cut short' out || fail "a quick start is called cut short"
 
 exits 0 "$SIMULATE" drill long.yaml --trial start --runs 1
 says out 'the run is cut at 48h'

@@ -17,7 +17,7 @@ exits 0 dotnet "$sdk/Roslyn/bincore/csc.dll" -nologo -out:echo.dll "$@" "$nodes/
 printf '{"runtimeOptions": {"framework": {"name": "Microsoft.NETCore.App", "version": "%s"}}}' "${runtime##*/}" >echo.runtimeconfig.json
 
 tested 0 -w echo --bin dotnet --node-count 1 --concurrency 2n --time-limit 2 --rate 50 echo.dll
-! grep -q '^assumed' out || fail "$(cat out)"
+no_match '^assumed' out || fail "$(cat out)"
 exits 0 "$SIMULATE" replay t/bundle.json --allow "$(command -v dotnet)"
 says out 'confirmed'
 [ -z "$(ls tmp)" ] || fail "files are left: $(ls tmp)"

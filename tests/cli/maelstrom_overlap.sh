@@ -43,7 +43,7 @@ says out 'came in two parts'
 tested 0 -w echo --bin "$nodes/cases/measures-getcpu.py" --node-count 1 --time-limit 1
 
 # A start script that costs much more than its node.
-! grep -q 'as expensive' out || fail "a remark without a script: $(cat out)"
+no_match 'as expensive' out || fail "a remark without a script: $(cat out)"
 printf '#!/bin/sh\npython3 -c "sum(range(5000000))"\nexec %s\n' "$nodes/shell_node.sh" >dear.sh
 chmod +x dear.sh
 tested 0 -w unique-ids --bin ./dear.sh --node-count 1 --time-limit 1

@@ -75,15 +75,15 @@ echo 1 >count
 tested 0 -w unique-ids --bin ./shell_node.sh --node-count 2 --time-limit 3 "$changing"
 exits 4 "$SIMULATE" replay t/bundle.json --allow shell_node.sh
 says err 'the first difference is at n1, in its step 5 '
-! grep -q 'environment variable' err || fail "a variable is blamed: $(cat err)"
+no_match 'environment variable' err || fail "a variable is blamed: $(cat err)"
 
 # A replay names the inherited variable that has changed, and the bundle does not have its value.
 export NODE_STEP=first-value
 # shellcheck disable=SC2016 # the node expands it
 tested 0 -w unique-ids --bin ./shell_node.sh --node-count 2 --time-limit 3 'id="\"${#NODE_STEP} ${id#\"}"'
 exits 0 "$SIMULATE" replay t/bundle.json --allow shell_node.sh
-! grep -q first-value t/bundle.json || fail "the bundle has the value of a variable"
+no_match first-value t/bundle.json || fail "the bundle has the value of a variable"
 unset NODE_STEP
 exits 4 "$SIMULATE" replay t/bundle.json --allow shell_node.sh
 says err 'the environment variable NODE_STEP is not as it was then'
-! grep -q 'the code has changed' err || fail "the program is blamed: $(cat err)"
+no_match 'the code has changed' err || fail "the program is blamed: $(cat err)"

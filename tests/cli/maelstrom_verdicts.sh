@@ -36,7 +36,7 @@ ran() {
 ran 1 kafka-hides-newest kafka --concurrency 2n --time-limit 0.2 --rate 200
 says out 'was never polled'
 exits 1 "$SIMULATE" check t/history.edn
-! grep -q 'the text' out || fail "a key is taken for a message: $(cat out)"
+no_match 'the text' out || fail "a key is taken for a message: $(cat out)"
 ran 0 kafka-fetches-on-demand kafka --node-count 2 --concurrency 2n --rate 100 --latency 10
 
 # ---- The first partition begins with the requests, and processes start apart.

@@ -75,7 +75,7 @@ done
 
 solved 0 txn-list-append lin-kv '' --key-count 2 --max-txn-length 2 --max-writes-per-key 3
 grep ':invoke' t/history.edn >invoked
-! grep -q '\] \[.*\] \[' invoked || fail "a transaction has more than two steps"
+no_match '\] \[.*\] \[' invoked || fail "a transaction has more than two steps"
 [ "$(grep -o ':append [0-9]*' invoked | sort | uniq -c | sort -n | awk 'END { print $1 }')" -eq 3 ] || fail "--max-writes-per-key"
 
 # A request to a service and its answer are two messages, and each takes the latency.

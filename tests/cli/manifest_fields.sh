@@ -49,7 +49,7 @@ plant() { # SAMPLE: a marker in each field that was removed in all objects of it
     $file[0] | if .items then .items |= map(plant) else plant end' >"$1.json"
   grep -q zq9 "$1.json" || fail "no marker in $1.json"
 }
-has_no() { ! grep -q -F -e "$1" all || fail "a field that is not simulated is stored: $(grep -o "[^,]*$1" all | head -n 5)"; }
+has_no() { no_match -F -e "$1" all || fail "a field that is not simulated is stored: $(grep -o "[^,]*$1" all | head -n 5)"; }
 for sample in kubernetes knative compose; do plant "$sample"; done
 stored_files kubernetes.json --set load=1
 has_no -zq9
@@ -65,7 +65,7 @@ has_no -zq9
 grep -q '"apply"' imported.json || fail "the action is missing"
 stored_files "$samples/probe-password.yaml"
 has_no SWORDFISH
-jq -e '.systems[0].config.objects[0].spec.containers[0].lifecycle.preStop.exec.command == ["sleep", "5"]' imported.json >out ||
+json_holds imported.json '.systems[0].config.objects[0].spec.containers[0].lifecycle.preStop.exec.command == ["sleep", "5"]' ||
   fail "the hook has lost its sleep"
 
 # ---- The run and the remarks are those of the whole objects, which a scenario of one's own can hold.
@@ -79,12 +79,12 @@ exits 0 "$SIMULATE" import plain.json --out imported.json
 jq --slurpfile plain plain.json '.systems[0].config.objects = $plain[0].items' imported.json >whole.json
 whole=$(facts whole.json)
 case $whole in *'lifecycle.postStart of Deployment web'*) ;; *) fail "no remarks in $whole" ;; esac
-[ "$(facts plain.json)" = "$whole" ] || fail "the run of the manifests is $(facts plain.json), and of the whole objects $whole"
-[ "$(facts imported.json)" = "$whole" ] || fail "the imported scenario has another run"
+same_text "$(facts plain.json)" "$whole" || fail "the run of the manifests is $(facts plain.json), and of the whole objects $whole"
+same_text "$(facts imported.json)" "$whole" || fail "the imported scenario has another run"
 jq '{apiVersion: "v1", kind: "List", items: .systems[0].config.objects}' imported.json >again.json
-[ "$(facts again.json)" = "$whole" ] || fail "its objects, read as manifests, have another run"
+same_text "$(facts again.json)" "$whole" || fail "its objects, read as manifests, have another run"
 change=$pod.terminationGracePeriodSeconds=25
-[ "$(facts plain.json --set "$change")" = "$(facts whole.json --set "$change")" ] || fail "--set gives another run"
+same_text "$(facts plain.json --set "$change")" "$(facts whole.json --set "$change")" || fail "--set gives another run"
 # Commit 924bd083 gives this digest.
 [ "$(facts "$samples/kubernetes.json" | jq -r '.[0]')" = 5efdd2f746a13801 ] || fail "the sample has lost its digest"
 
@@ -93,4 +93,4 @@ pods_after() { # MANIFESTS: the names of the pods of web, after an action has ap
   "$SIMULATE" replay later.json --set "actions.0.apply=$1" --until 60s --show pods | grep -o '\bweb-[a-z0-9]*-' | sort -u
 }
 jq '.items[0].spec.template.spec.containers[0].readinessProbe.httpGet.path = "/other"' first.json >changed.json
-[ "$(pods_after first.json)" != "$(pods_after changed.json)" ] || fail "a new path of a probe starts no rollout"
+other_text "$(pods_after first.json)" "$(pods_after changed.json)" || fail "a new path of a probe starts no rollout"

@@ -137,7 +137,7 @@ for line in 'data: {a: hunter2!}' 'data: hunter2' 'data: {a: [hunter2]}' 'string
   secret "$line" | refused 'line [56]'
   cat err >>all
 done
-if grep -e hunter2 -e aHVudGVyMg all trace.jsonl secret.json | cut -c1-300 | grep .; then fail "a Secret is told"; fi
+no_match -e hunter2 -e aHVudGVyMg all trace.jsonl secret.json || fail "a Secret is told"
 
 # ---- Istio: who gets a sidecar.
 # containers READY FILE...

@@ -28,7 +28,7 @@ runs kubernetes-odd/crlf 0 0m 0Mi 3 0 '1 DaemonSet'
 runs kubernetes-odd/octal 0 0m 0Mi 0 0 '1 CronJob'
 runs kubernetes-odd/kyaml 1 200m 0Mi 1 0
 exits 0 "$SIMULATE" import "$data/kubernetes-odd/octal.yaml" --out -
-! grep -q defaultMode out || fail "a field that is not simulated is kept"
+no_match defaultMode out || fail "a field that is not simulated is kept"
 sed 's/replicas: .*/replicas: 010/' "$FAULTLINE_SOURCE_DIR/scenarios/manifests/web.yaml" >octal.yaml
 exits 0 "$SIMULATE" import octal.yaml --out -
 says out '"replicas": 8'

@@ -38,28 +38,28 @@ printf '\355\240\200 \300\257 \342\202' >half.txt
 printf '\357\273\277"Gr\303\274\303\237e" \\u0000 // \000 \357\277\275\r\n' >utf8.txt
 for file in every.bin every.zst latin1.txt utf16.txt half.txt utf8.txt; do
   exits 0 mpirun -n 1 --stdin "$file" --bundle bundle.json --out job.json ./copy
-  cmp out "$file" || fail "$file is changed"
+  same_bytes out "$file" || fail "$file is changed"
   exits 0 "$SIMULATE" replay bundle.json --allow ./copy
   says out 'replay confirmed'
   exits 0 mpirun --scenario job.json ./copy
-  cmp out "$file" || fail "$file is changed by the scenario"
+  same_bytes out "$file" || fail "$file is changed by the scenario"
 done
-jq -e '.systems[0].config | has("input") and (has("input_base64") | not)' job.json >out || fail "a text is not stored as a text"
+json_holds job.json '.systems[0].config | has("input") and (has("input_base64") | not)' || fail "a text is not stored as a text"
 exits 0 mpirun --scenario job.json --stdin latin1.txt ./copy
-cmp out latin1.txt || fail "--stdin does not replace the input of the scenario"
+same_bytes out latin1.txt || fail "--stdin does not replace the input of the scenario"
 mpirun -n 1 --stdin - ./copy <every.bin >out 2>err
-cmp out every.bin || fail "the standard input is changed"
+same_bytes out every.bin || fail "the standard input is changed"
 mpirun -n 1 ./copy <every.bin >out 2>err
 says err 'gets no input; --stdin -'
 
 word=$(printf "caf\\351 'x\\033")
 exits 1 mpirun -n 1 --bundle bundle.json --out job.json ./copy fail "$word"
 printf 'fail%s' "$word" >wanted
-cmp out wanted || fail "an argument is changed"
+same_bytes out wanted || fail "an argument is changed"
 exits 1 sh -c "$(sed -n 's/^reproduce  //p' err)"
-cmp out wanted || fail "the command that repeats the run has other arguments"
+same_bytes out wanted || fail "the command that repeats the run has other arguments"
 exits 1 mpirun --scenario job.json ./copy
-cmp out wanted || fail "an argument is changed by the scenario"
+same_bytes out wanted || fail "an argument is changed by the scenario"
 exits 1 "$SIMULATE" replay bundle.json --allow ./copy
 says out 'replay confirmed'
 cp copy "$word"

@@ -104,7 +104,7 @@ exits 0 mpirun --scenario "$examples/lossy.json" --json --seeds 1..5 ./halo
 exits 1 mpirun --set 'faults=[{"at": "50us", "for": "1s", "crash": "r2"}]' ./halo
 says err 'rank 2 was lost'
 exits 3 mpirun --verbose --set duration=20us ./halo
-! grep -q 'every claim holds' err || fail "a job that has not ended has two verdicts"
+no_match 'every claim holds' err || fail "a job that has not ended has two verdicts"
 exits 1 mpirun --set 'faults=[{"at": "50us", "crash": "r2"}]' ./halo
 says err 'rank 2'
 exits 0 "$SIMULATE" cc "$FAULTLINE_SOURCE_DIR/tests/mpi/cases/silent_send.c" -o silent

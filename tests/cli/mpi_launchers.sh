@@ -22,7 +22,7 @@ refuses() { # SENTENCE WORD...
 }
 
 prints '0/2 WORD= in /here;1/2 WORD= in /here;' --oversubscribe --allow-run-as-root -np 2 ranks
-if grep -q 'no effect' "$scratch/err"; then fail "a flag that holds anyway needs no remark"; fi
+no_match 'no effect' "$scratch/err" || fail "a flag that holds anyway needs no remark"
 prints '0/1 WORD= in /here [-x] [y];' --bind-to none --mca btl self -mca a b --map-by=core -H localhost:4 -c 1 ./ranks -x y
 says err 'no effect .*: --bind-to, --mca, -mca, --map-by, -H job'
 prints '[0] 0/1 WORD= in /here;' -l -stdin none -n 1 ./ranks

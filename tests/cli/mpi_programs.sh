@@ -30,7 +30,7 @@ exits 0 mpirun -n 1 ./cores
 [ -n "${LD_PRELOAD:-}" ] || grep -q '^Cpus_allowed_list:.[0-9]*$' out || fail "a rank should have one core: $(cat out)"
 exits 0 "$SIMULATE" cc -DASKS "$cases/cores.c" -o cores
 exits 0 mpirun -n 1 ./cores
-[ "$(cat out)" = "$(grep Cpus_allowed_list /proc/self/status)" ] || fail "a rank that asks should have all cores: $(cat out)"
+same_text "$(cat out)" "$(grep Cpus_allowed_list /proc/self/status)" || fail "a rank that asks should have all cores: $(cat out)"
 
 # The closed forms of Thakur, Rabenseifner and Gropp, with 10 us and 1 ns a byte.
 takes() { # MICROSECONDS RANKS CALL BYTES OPTION...

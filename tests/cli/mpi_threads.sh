@@ -42,7 +42,7 @@ exits 1 mpirun -n 2 ./two_races
 says err 'two_races.c:9, on threads also .*two_races.c:11, on sum'
 for known in threads two_races.c:9; do
   exits 1 mpirun -n 2 --json --suppress "$known" --bundle "$known.json" ./two_races
-  jq -e '.races == [.message] and (.message | endswith("on sum"))' out || fail "$known should hide one race"
+  json_holds out '.races == [.message] and (.message | endswith("on sum"))' || fail "$known should hide one race"
   says out 'the data race on threads at two_races.c:9'
 done
 exits 1 "$SIMULATE" replay threads.json --allow ./two_races
@@ -115,7 +115,7 @@ exits 0 "$SIMULATE" cc -fopenmp caller.c region.c -o caller
 exits 0 mpirun -n 1 --ignore race-free ./caller region
 says err 'not checked:.* threads under MPI_THREAD_SINGLE'
 exits 0 mpirun -n 1 ./caller
-! grep 'not checked' err || fail "a rank with one thread has nothing unchecked"
+no_match 'not checked' err || fail "a rank with one thread has nothing unchecked"
 
 build busy_wait --instrument
 exits 0 mpirun -n 1 --compute-time --cpu-limit 2s ./busy_wait
@@ -160,7 +160,7 @@ exits 0 "$SIMULATE" cc "$FAULTLINE_SOURCE_DIR/examples/mpi/race.c" -o race
 exits 1 mpirun --seeds 1..50 --json --jobs 1 ./race
 mv out one
 exits 1 mpirun --seeds 1..50 --json --jobs 4 ./race
-cmp one out || fail "--jobs has changed the report"
+same_bytes one out || fail "--jobs has changed the report"
 
 echo 'int part(void) { return 0; }' | cc -shared -fPIC -x c - -o libpart.so
 echo 'int part(void); int main(void) { return part(); }' >plain.c

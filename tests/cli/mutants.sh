@@ -1,24 +1,17 @@
 #!/bin/sh
 # simulate mutants: every planted bug is found in time, and the page says how long it takes.
 set -eu
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
 folder=scenarios/mutants
 page=docs/museum/mutants.tsv
-
-fail() {
-  echo "mutants: $*"
-  exit 1
-}
 
 # hunted WANTED ARGUMENTS...: hunts and wants that exit code.
 hunted() {
   wanted=$1
   shift
-  status=0
-  "$SIMULATE" mutants "$@" >"$scratch/out" 2>"$scratch/err" || status=$?
-  [ "$status" -eq "$wanted" ] || fail "$*: exit $status, should be $wanted: $(cat "$scratch/err")"
+  exits "$wanted" "$SIMULATE" mutants "$@"
 }
 
 # Each is found within its limit, and the page names it. tests/mutants.cpp looks for the others, so a few are enough here.
@@ -50,7 +43,7 @@ mkdir "$scratch/runs"
 cp docs/museum/runs/raft-votes-not-voters.json "$scratch/runs"
 hunted 0 "$folder/raft-votes-not-voters.json" "$folder/raft-heartbeat-race.json" --ranges 1 --shrink --time-limit 200ms \
   --keep "$scratch/runs" --renew 200 --table "$scratch/table.tsv"
-! grep -q raft-votes-not-voters "$scratch/out" || fail "--renew hunts for a bug whose run is there"
+no_match raft-votes-not-voters "$scratch/out" || fail "--renew hunts for a bug whose run is there"
 [ -f "$scratch/runs/raft-heartbeat-race.json" ] || fail "--renew has kept no run"
 [ "$(diff "$page" "$scratch/table.tsv" | grep -c '^[<>] ')" -eq 2 ] || fail "other rows of the table have changed"
 
@@ -66,10 +59,10 @@ printf 'before\n<!-- mutants: begin -->\nold\n<!-- mutants: end -->\nafter\n' >"
 hunted 0 "$folder/raft-heartbeat-race.json" "$folder/raft-seen-is-granted.json" --ranges 6 --jobs 1 --table "$scratch/page.md"
 cp "$scratch/page.md" "$scratch/one.md"
 hunted 0 "$folder/raft-heartbeat-race.json" "$folder/raft-seen-is-granted.json" --ranges 6 --jobs 4 --table "$scratch/page.md"
-cmp -s "$scratch/page.md" "$scratch/one.md" || fail "four threads write another table than one"
+same_bytes "$scratch/page.md" "$scratch/one.md" || fail "four threads write another table than one"
 [ "$(sed -n '1p;$p' "$scratch/page.md" | tr '\n' ' ')" = "before after " ] || fail "the page around the table was changed"
 [ "$(grep -c "^| raft-[a-z-]* | [0-9]* | [0-9]* | raft\.[a-z-]* [0-9]" "$scratch/page.md")" -eq 2 ] || fail "the table: $(cat "$scratch/page.md")"
-grep -q old "$scratch/page.md" && fail "the old table is still there"
+no_match old "$scratch/page.md" || fail "the old table is still there"
 hunted 0 "$folder/raft-heartbeat-race.json" --ranges 2 --json
 grep -q '^{"ranges":2,"limit":1000,.*"mutants":\[{"scenario":"raft-heartbeat-race",.*"found":2,"median":[0-9]*,"p90":[0-9]*,"seeds":\[[0-9]*,[0-9]*\],"claims":{"raft\.' \
   "$scratch/out" || fail "--json: $(cat "$scratch/out")"
@@ -81,7 +74,7 @@ grep -q "^verdict    every claim holds in [0-9,]* runs without a planted bug" "$
 hunted 0 "$folder"/raft-*.json --correct 1..2 --jobs 4 --json
 sed 's/"wall_seconds".*"scenarios"//' "$scratch/out" >"$scratch/four"
 hunted 0 "$folder"/raft-*.json --correct 1..2 --jobs 1 --json
-sed 's/"wall_seconds".*"scenarios"//' "$scratch/out" | cmp -s - "$scratch/four" || fail "--correct depends on the number of threads"
+sed 's/"wall_seconds".*"scenarios"//' "$scratch/out" | same_bytes - "$scratch/four" || fail "--correct depends on the number of threads"
 hunted 1 scenarios/raft/lying-disks.json "$folder/raft-seen-is-granted.json" --correct 3..8
 grep -q "^raft-lying-disks  raft.committed-stays in 6 seeds, first 3$" "$scratch/out" || fail "--correct finds nothing: $(cat "$scratch/out")"
 status=0

@@ -15,15 +15,15 @@ digest() {
 
 usual=$(digest)
 at=$(jq -r '.scenario.nemesis.at // "0s"' bundle.json)
-[ "$(digest --set "nemesis.at=$at")" = "$usual" ] || fail "the member's own value changes the run"
-[ "$(digest --set nemesis.at=2s --set nemesis=default)" = "$usual" ] || fail "a later name does not replace the change"
-[ "$(digest --set /nemesis/at=2s)" != "$usual" ] || fail "the change has no effect"
-jq -e '.scenario.nemesis | .at == "2s" and (.mix | length) > 3' bundle.json >/dev/null || fail "the bundle lacks the nemesis"
+same_text "$(digest --set "nemesis.at=$at")" "$usual" || fail "the member's own value changes the run"
+same_text "$(digest --set nemesis.at=2s --set nemesis=default)" "$usual" || fail "a later name does not replace the change"
+other_text "$(digest --set /nemesis/at=2s)" "$usual" || fail "the change has no effect"
+json_holds bundle.json '.scenario.nemesis | .at == "2s" and (.mix | length) > 3' || fail "the bundle lacks the nemesis"
 exits 0 "$SIMULATE" replay bundle.json
 says out confirmed
 
 # The name stands for the faults of the finished scenario, whatever the order of the options.
-[ "$(digest --set nemesis.at=2s --set duration=8s)" = "$(digest --set duration=8s --set nemesis.at=2s)" ] || fail "the order counts"
+same_text "$(digest --set nemesis.at=2s --set duration=8s)" "$(digest --set duration=8s --set nemesis.at=2s)" || fail "the order counts"
 
 exits 1 "$SIMULATE" run t.json --set nemesis.at=2s --set systems.0.mutant=heartbeat-race
 grep -o 'digest [0-9a-f]*' out >first

@@ -14,9 +14,9 @@ ran() {
   exits 0 "$SIMULATE" run t.json --bundle bundle.json --trace trace.jsonl "$@"
   jq -r 'select(.kind == "fault") | "\(.t) \(.text)"' trace.jsonl >faults.txt
 }
-is() { jq -e ".scenario | $1" bundle.json >/dev/null || fail "not $1 in: $(jq -c .scenario bundle.json)"; }
-has() { is "any(.nemesis.mix[]; $1)"; }
-lacks() { is "any(.nemesis.mix[]; $1) | not"; }
+scenario_is() { file_is bundle.json ".scenario | $1"; }
+has() { scenario_is "any(.nemesis.mix[]; $1)"; }
+lacks() { scenario_is "any(.nemesis.mix[]; $1) | not"; }
 # time_of PATTERN: of the first such fault, in nanoseconds.
 time_of() { sed -n "s/^\([0-9]*\) $1.*/\1/p" faults.txt | head -n 1; }
 
@@ -24,13 +24,13 @@ time_of() { sed -n "s/^\([0-9]*\) $1.*/\1/p" faults.txt | head -n 1; }
 ran --set nemesis=default
 first=$(jq .digest bundle.json)
 ran --set nemesis.edition=1
-[ "$(jq .digest bundle.json)" = "$first" ] || fail 'edition 1 is not "default"'
+same_text "$(jq .digest bundle.json)" "$first" || fail 'edition 1 is not "default"'
 lacks '.then or .for == "forever"'
 ran
 has .then
 has '.crash and .for == "forever"'
 has '.partition and .for == "forever"'
-is '.core == "tolerated"'
+scenario_is '.core == "tolerated"'
 exits 0 "$SIMULATE" replay bundle.json
 says out confirmed
 
@@ -56,7 +56,7 @@ ran --set nemesis=none --set 'faults=[{"at": "2s", "for": "9s", "partition": {"r
   {"crash": {"role": "leader"}, "when": {"becomes": "leader", "after": "5ms"}, "for": "1s", "ends_previous": true},
   {"pause": "same", "after_end": "30ms", "for": "1s"}]}]'
 crashed=$(time_of crash)
-[ "$(time_of heal)" = "$crashed" ] || fail "the crash has not ended the partition: $(cat faults.txt)"
+same_text "$(time_of heal)" "$crashed" || fail "the crash has not ended the partition: $(cat faults.txt)"
 [ "$(time_of pause)" = $((crashed + 1030000000)) ] || fail "the pause has not followed the restart: $(cat faults.txt)"
 [ "$(sed -n -E 's/^[0-9]+ (crash|pause) (n[0-9]).*/\2/p' faults.txt | uniq | wc -l)" = 1 ] || fail "not the same node: $(cat faults.txt)"
 [ "$(sed -n -E 's/^[0-9]+ (crash|cut off) (n[0-9]).*/\2/p' faults.txt | uniq | wc -l)" = 2 ] || fail "no successor: $(cat faults.txt)"
@@ -72,7 +72,7 @@ for seed in 1 2 3; do
                                                          {\"at\": \"8s\", \"for\": \"2s\", \"crash\": {\"role\": \"$role\"}}]"
     grep -o 'crash n[0-9]' faults.txt >"$role.txt"
   done
-  cmp leader.txt busiest.txt || fail "seed $seed: the busiest node is not the leader"
+  same_bytes leader.txt busiest.txt || fail "seed $seed: the busiest node is not the leader"
 done
 
 # ---- lasting faults

@@ -9,11 +9,11 @@ cd "$scratch"
 line='cannot open "*caf�'
 
 exits 1 "$SIMULATE" run "$FAULTLINE_SOURCE_DIR/tests/stored/latin-1.json" --allow /bin/sh --bundle new.json --trace trace.jsonl
-jq -r .run.trace new.json | base64 -d | zstd -dq | cmp -s - trace.jsonl || fail "the stored run is not the trace"
+jq -r .run.trace new.json | base64 -d | zstd -dq | same_bytes - trace.jsonl || fail "the stored run is not the trace"
 
 # Release 0.3.0 stored the byte itself.
 LC_ALL=C sed "s/�/$(printf '\351')/g" trace.jsonl >raw.jsonl
-! cmp -s raw.jsonl trace.jsonl || fail "the trace has no U+FFFD"
+other_bytes raw.jsonl trace.jsonl || fail "the trace has no U+FFFD"
 jq --arg trace "$(zstd -qc raw.jsonl | base64 -w 0)" '.run.trace = $trace' new.json >old.json
 
 exits 0 "$SIMULATE" export trace.jsonl --to csv
@@ -21,7 +21,7 @@ says out "$line"
 mv out whole.csv
 for file in new.json old.json raw.jsonl; do
   exits 0 "$SIMULATE" export "$file" --to csv
-  cmp -s out whole.csv || fail "$file has lost text: $(cat out)"
+  same_bytes out whole.csv || fail "$file has lost text: $(cat out)"
   exits 0 "$SIMULATE" export "$file" --to story
   says out "violation of .*$line"
 done

@@ -15,7 +15,7 @@ exits 0 "$SIMULATE" export bundle.json --stored --to story
 exits 0 "$SIMULATE" export bundle.json --today --to csv --most 0
 mv out today.csv
 exits 0 "$SIMULATE" export trace.jsonl --to csv --most 0
-cmp out today.csv || fail "the trace is read as another run"
+same_bytes out today.csv || fail "the trace is read as another run"
 
 # ---- The longest name of a file.
 long=$(printf '%0255d' 0)
@@ -44,7 +44,7 @@ spares() {
   exits 2 "$SIMULATE" "$@"
   says err 'would replace'
   [ ! -s out ] || fail "$*: it has begun its work: $(cat out)"
-  cmp -s "$file" before || fail "$*: $file is replaced"
+  same_bytes "$file" before || fail "$*: $file is replaced"
 }
 echo data >data
 ln -s echo_node.py link

@@ -18,7 +18,7 @@ omp() { "$SIMULATE" omp "$@"; }
 member() { grep -o "\"$1\":[^,}]*" out | head -n 1 | cut -d : -f 2; }
 # between LEAST NAME MOST
 between() {
-  awk -v it="$(member "$2")" "BEGIN { exit !($1 <= it + 0 && it + 0 <= $3) }" || fail "$2 is $(member "$2"), not from $1 to $3"
+  awk -v it="$(member "$2")" "BEGIN { exit !(it ~ /^ *-?[0-9]/ && $1 <= it + 0 && it + 0 <= $3) }" || fail "$2 is $(member "$2"), not from $1 to $3"
 }
 
 # ---- Right programs.
@@ -33,7 +33,7 @@ says out '^20 texts in'
 
 # A seed repeats, with the program's own clock and whether or not it is traced. Another seed differs.
 echo 20 | omp ./library --seed 3 --threads 4 --json >first
-echo 20 | omp ./library --seed 3 --threads 4 --json --trace library.jsonl | cmp -s - first || fail "a seed does not repeat"
+echo 20 | omp ./library --seed 3 --threads 4 --json --trace library.jsonl | same_bytes - first || fail "a seed does not repeat"
 between_seeds=$(for seed in 1 2 3 4; do omp ./triangle 50 --threads 4 --seed $seed --chunks | grep -A 9 '^  threads' | cksum; done)
 [ "$(echo "$between_seeds" | sort -u | wc -l)" -gt 1 ] || fail "all seeds deal alike"
 
@@ -50,6 +50,7 @@ found() {
   exits "$1" omp ./wrong "$2" --threads 4
   cat err >>out
   says out "$3"
+  case $2 in stack | exit) ;; *) file_has "$tests/wrong.c" "// $2\$" ;; esac
   grep -n "// $2\$" "$tests/wrong.c" | while IFS=: read -r line _; do says out "wrong.c:$line\\>"; done
 }
 found 1 shift 'data race on a '
@@ -94,7 +95,7 @@ gcc -fopenmp "$tests/chunks.c" -o real-chunks
 for schedule in static static,3 dynamic,7 guided guided,7 auto; do
   for threads in 3 4; do
     OMP_SCHEDULE=$schedule OMP_NUM_THREADS=$threads OMP_WAIT_POLICY=passive ./real-chunks 1 2 10 100 1237 >real
-    omp ./chunks 1 2 10 100 1237 --threads $threads --schedule $schedule | head -n 5 | cmp -s - real ||
+    omp ./chunks 1 2 10 100 1237 --threads $threads --schedule $schedule | head -n 5 | same_bytes - real ||
       fail "$schedule on $threads threads differs from libgomp"
   done
 done

@@ -19,6 +19,7 @@ omp() { "$SIMULATE" omp "$@"; }
 found() {
   exits 1 omp "./${1%.*}" "$2" --threads 4
   says out "$3"
+  file_has "$tests/$1" "// $2\$"
   grep -n "// $2\$" "$tests/$1" | while IFS=: read -r line _; do says out "$1:$line\\>"; done
 }
 line_of() { grep -n "$1" "$2" | head -n 1 | cut -d : -f 1; }
@@ -48,7 +49,7 @@ says out 'data race on total .* at racy_sum.c:[0-9]'
 strip --strip-debug libsum.so
 exits 1 omp ./caller
 says out 'at libsum.so+0x[0-9a-f]* in sum'
-! grep 'caller.c' out || fail "the line of the caller stands for the library"
+no_match 'caller.c' out || fail "the line of the caller stands for the library"
 
 # ---- Races through libraries.
 found libraries.c clock 'data race on now'
@@ -71,7 +72,7 @@ for case in flush_blocked close_blocked leaked; do
 done
 for case in close_waits call_waits own_files nested; do
   exits 0 omp ./file_locks $case --threads 2 --seeds 1..10
-  if grep -q fmemopen "$scratch/out"; then fail "$case has no FILE in memory"; fi
+  no_match fmemopen "$scratch/out" || fail "$case has no FILE in memory"
 done
 exits 0 omp ./file_locks in_memory --threads 2
 says out 'not checked: .* the memory of a FILE from fmemopen'
@@ -94,7 +95,7 @@ found standard.cxx delete 'frees at'
 # ---- Synchronisation.
 exits 0 omp ./libraries right --threads 4 --seeds 1..10
 says out '^4 4 '
-! grep 'calls of libraries' out || fail "a known function is listed"
+no_match 'calls of libraries' out || fail "a known function is listed"
 exits 0 omp ./standard right --threads 4 --seeds 1..10
 says out 'aaaa 212'
 found libraries.c uninitialised 'misuse .* not initialised'
@@ -121,7 +122,7 @@ exits 1 omp ./libraries hidden --suppress "libraries.c:$(line_of 'item = 1;' "$t
 says out "libraries.c:$(line_of '// hidden' "$tests/libraries.c")"
 exits 1 omp ./wrong_name
 says out 'data race on partial'
-! grep 'race on out' out || fail "a wrong name"
+no_match 'race on out' out || fail "a wrong name"
 
 # ---- Outputs.
 exits 1 omp ./lost_update --threads 4 --seeds 1..10

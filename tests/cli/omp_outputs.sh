@@ -11,7 +11,7 @@ cd "$scratch"
 sweep() { "$SIMULATE" omp --threads 4 --seeds 1..10 "$@"; }
 passes() {
   exits 0 sweep "$@"
-  ! grep 'print the same' out || fail "$*: the outputs were not compared"
+  no_match 'print the same' out || fail "$*: the outputs were not compared"
 }
 differs() {
   exits 1 sweep "$@"
@@ -27,7 +27,7 @@ differs ./digits x
 
 exits 0 "$SIMULATE" c++ -O2 -fopenmp "$cases/pieces.cxx" -o pieces
 for how in printf putchar write cout; do
-  [ "$(sorted_lines 1 ./pieces $how)" != "$(sorted_lines 2 ./pieces $how)" ] || fail "$how: the threads mix no lines"
+  other_text "$(sorted_lines 1 ./pieces $how)" "$(sorted_lines 2 ./pieces $how)" || fail "$how: the threads mix no lines"
   passes ./pieces $how
   differs ./pieces $how result
 done
@@ -77,7 +77,7 @@ if [ "$(g++ -dumpversion | cut -d . -f 1)" -ge 16 ]; then
   for beside in nobody printf cout; do
     passes ./print $beside
     [ "$(grep -c -x 'line [0-9]* of 24' out)" -eq 24 ] || fail "$beside: lines are lost: $(cat out)"
-    ! grep 'calls of libraries' out || fail "a known function is listed"
+    no_match 'calls of libraries' out || fail "a known function is listed"
     differs ./print $beside result
   done
   exits 1 sweep ./print stream

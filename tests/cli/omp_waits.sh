@@ -12,7 +12,7 @@ exits 0 "$SIMULATE" c++ -std=c++20 -fopenmp "$FAULTLINE_SOURCE_DIR/tests/openmp/
 for how in int long latch barrier semaphore in-time; do
   exits 0 omp ./waits $how --seeds 1..10
   says out 'item 7'
-  ! grep 'calls of libraries' out || fail "$how: a known function is listed"
+  no_match 'calls of libraries' out || fail "$how: a known function is listed"
 done
 exits 0 omp ./waits timeout
 says out 'got 0 after 3600 s'
@@ -24,7 +24,7 @@ says out deadlock
 # A barrier sorts its threads by the hash of an address.
 if setarch -R true 2>/dev/null; then
   omp ./waits completion --json >first
-  for _ in 1 2 3 4 5; do omp ./waits completion --json | cmp -s - first || fail "a seed does not repeat"; done
+  for _ in 1 2 3 4 5; do omp ./waits completion --json | same_bytes - first || fail "a seed does not repeat"; done
 else
   leave_out "address randomisation cannot be switched off here"
 fi

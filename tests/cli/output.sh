@@ -1,17 +1,10 @@
 #!/bin/sh
 # Files that the command writes are complete or not there at all; colours are for terminals.
 set -eu
-# shellcheck source=tests/support/skip.sh
-. "$FAULTLINE_SOURCE_DIR/tests/support/skip.sh"
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
 partition=scenarios/raft/partition.json
-
-fail() {
-  echo "output: $*"
-  exit 1
-}
 
 quick() {
   "$SIMULATE" run "$partition" --seed 4 --set duration=1s --set 'faults=[]' "$@"
@@ -20,16 +13,16 @@ quick() {
 # A trace: a header, then an event a line, and the same bytes every time.
 quick --trace "$scratch/a.jsonl" >"$scratch/out"
 quick --trace "$scratch/b.jsonl" >"$scratch/out"
-cmp -s "$scratch/a.jsonl" "$scratch/b.jsonl" || fail "one seed has two traces"
+same_bytes "$scratch/a.jsonl" "$scratch/b.jsonl" || fail "one seed has two traces"
 head -n 1 "$scratch/a.jsonl" | grep -q '^{"faultline":"[^"]*","kind":"trace","seed":4,"scenario":{' || fail "the trace has another header"
 events=$(sed -n 's/.* \([0-9,]*\) events$/\1/p' "$scratch/out" | tr -d ,)
 last=$(sed -n '$s/^{"event":\([0-9]*\).*/\1/p' "$scratch/a.jsonl")
-[ "$events" = "$last" ] || fail "the trace ends at event $last of $events"
-grep -v '^{.*}$' "$scratch/a.jsonl" && fail "a line of the trace is no object"
+same_text "$events" "$last" || fail "the trace ends at event $last of $events"
+no_match -v '^{.*}$' "$scratch/a.jsonl" || fail "a line of the trace is no object"
 
 if available zstd; then
   quick --trace "$scratch/a.jsonl.zst" >"$scratch/out"
-  zstd -dcq "$scratch/a.jsonl.zst" | cmp -s - "$scratch/a.jsonl" || fail "a compressed trace is another trace"
+  zstd -dcq "$scratch/a.jsonl.zst" | same_bytes - "$scratch/a.jsonl" || fail "a compressed trace is another trace"
 fi
 
 # A history that the command itself can judge; compressed as well.
@@ -50,9 +43,7 @@ status=0
 [ "$status" -eq 2 ] || fail "check of a history that was cut off: exit $status"
 if available zstd; then
   head -c 200 "$scratch/h.jsonl.zst" >"$scratch/cut.jsonl.zst"
-  status=0
-  "$SIMULATE" check "$scratch/cut.jsonl.zst" >"$scratch/out" 2>"$scratch/err" || status=$?
-  [ "$status" -eq 2 ] || fail "check of zstd data that was cut off: exit $status"
+  exits 2 "$SIMULATE" check "$scratch/cut.jsonl.zst"
   grep -q "zstd data ends early" "$scratch/err" || fail "zstd data that was cut off is not named"
 fi
 
@@ -84,7 +75,7 @@ if [ ! -p "$scratch/pipe" ]; then
   fail "a pipe was replaced by a file"
 fi
 wait "$reader"
-cmp -s "$scratch/piped" "$scratch/a.jsonl" || fail "a trace through a pipe is another trace"
+same_bytes "$scratch/piped" "$scratch/a.jsonl" || fail "a trace through a pipe is another trace"
 
 # A full disk under stdout is an error, not a success.
 if [ -c /dev/full ]; then
@@ -96,13 +87,13 @@ fi
 # Colours: none when piped, whatever else; some when asked for.
 escape=$(printf '\033')
 quick >"$scratch/out"
-grep -q "$escape" "$scratch/out" && fail "colours in a pipe"
+no_match "$escape" "$scratch/out" || fail "colours in a pipe"
 quick --color always >"$scratch/out"
 grep -q "$escape" "$scratch/out" || fail "--color always has no colours"
 quick --color never >"$scratch/out"
-grep -q "$escape" "$scratch/out" && fail "--color never has colours"
+no_match "$escape" "$scratch/out" || fail "--color never has colours"
 NO_COLOR=1 quick >"$scratch/out"
-grep -q "$escape" "$scratch/out" && fail "NO_COLOR has colours"
+no_match "$escape" "$scratch/out" || fail "NO_COLOR has colours"
 quick --color always --json >"$scratch/out"
-grep -q "$escape" "$scratch/out" && fail "colours in --json"
+no_match "$escape" "$scratch/out" || fail "colours in --json"
 finish

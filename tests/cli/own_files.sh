@@ -31,7 +31,7 @@ state_of() { find "$1" -printf '%p %m %n %s %T@ %C@\n' | sort; }
 
 state_of shared >before
 channels --own-files
-! grep 'open ' t/node-logs/n1.log || fail "these channels are open in spite of own files"
+no_match 'open ' t/node-logs/n1.log || fail "these channels are open in spite of own files"
 says out 'tried to use System V IPC, which was refused'
 state_of shared | diff before - || fail "a node has changed the machine's files"
 channels
@@ -57,7 +57,7 @@ set -- -w broadcast --node-count 2 --time-limit 1 --bin "$examples/broadcast_ret
 tested 0 "$@"
 mv t/history.edn shared.edn
 tested 0 --own-files "$@"
-cmp shared.edn t/history.edn || fail "own files change the run of a node that has none"
+same_bytes shared.edn t/history.edn || fail "own files change the run of a node that has none"
 tested 0 -w unique-ids --bin "$nodes/shell_node.sh" --node-count 1 --time-limit 0.2 --rate 50 --real-time --own-files \
   --set clients.0.give_up_after=60s --set quiet=1ms --set duration=1s
 says out 'has no files of its own in real time'

@@ -1,15 +1,10 @@
 #!/bin/sh
 # Work that takes long says so on a terminal, and only there.
 set -eu
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 
 command -v script >/dev/null 2>&1 || { echo "SKIPPED: no script here"; exit 77; }
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
-
-fail() {
-  echo "progress: $*"
-  exit 1
-}
 
 # shows WORD: waits until the terminal does, or until the command has ended.
 shows() {

@@ -2,15 +2,10 @@
 # Claims about progress judge only requests that were made, could reach a server, and had time to finish. Each excuse has a
 # control beside it: the same scenario with a real stall.
 set -eu
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
 cd "$scratch"
-
-fail() {
-  echo "progress_claims: $*"
-  exit 1
-}
 
 # holds SEEDS SCENARIO [OPTION...]: no seed violates a claim.
 holds() {

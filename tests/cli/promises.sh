@@ -6,7 +6,6 @@ set -eu
 needs jq
 cd "$scratch"
 
-lacks() { ! grep -q -e "$1" out || fail "\"$1\" in: $(cat out)"; }
 rolling=services/rolling-restart
 # promised CODE SCENARIO PROMISE ARGUMENT...
 promised() {
@@ -24,7 +23,7 @@ says out 'every claim holds; 14\.[0-9]% of requests failed'
 exits 0 "$SIMULATE" sweep "$rolling" --set 'promises={}' --set 'expect=no violation' --seeds 1..3
 says out 'every claim holds in 3 seeds; 1[45]\.[0-9]% of requests failed'
 promised 0 "$rolling" '{"measure": "web.errors", "below": "20%"}'
-lacks 'of requests failed'
+file_lacks out 'of requests failed'
 promised 1 "$rolling" '{"measure": "web.errors", "below": "20%", "window": "3s"}'
 promised 0 "$rolling" '{"measure": "clients.errors", "at_most": "0%", "from": "13s"}'
 promised 1 "$rolling" '{"measure": "web.p99", "below": "10s"}'

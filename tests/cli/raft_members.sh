@@ -13,7 +13,7 @@ says out 'store-5 follower {"index":[0-9]*,"voters":."n1","n2","n3","store-4","s
 for changes in single joint; do
   exits 0 "$SIMULATE" run raft/grow-and-replace --set "systems.0.config.changes=$changes" --bundle new.json --json
   [ "$changes" = single ] || says out '"joint-consensus":'
-  [ "$changes" = joint ] || ! grep -q joint-consensus out || fail "single-server changes have a joint configuration"
+  [ "$changes" = joint ] || no_match joint-consensus out || fail "single-server changes have a joint configuration"
   exits 0 "$SIMULATE" replay new.json --show members
   says out 'leader {"index":[0-9]*,"voters":."store-8","store-9","store-10","store-11","store-12","store-13","store-14".,"outgoing":..,"learners":..}'
 done
@@ -30,7 +30,7 @@ says out '"voters":."n1","n2","n3".,"outgoing":..,"learners":."store-4".'
 # A learner does not vote, so one of two voters is no majority.
 exits 0 "$SIMULATE" run raft/grow-and-replace --set systems.0.config.learners=1 --set 'faults=[{"at": "0s", "crash": "n1"}]' --bundle one.json
 exits 0 "$SIMULATE" replay one.json --until 10s --show members
-! grep -q leader out || fail "a voter and a learner have elected a leader"
+no_match leader out || fail "a voter and a learner have elected a leader"
 
 # A StatefulSet grows to seven and shrinks to three.
 exits 0 "$SIMULATE" run kubernetes/raft-scales --bundle scaled.json

@@ -55,7 +55,7 @@ agree 1 mpirun --json --bundle kept/race.json ./race --seeds 1..20
 agree 0 omp ./omp-probe --seeds 1..6 --json
 agree 1 omp ./sum --seeds 1..6
 exits 1 "$SIMULATE" omp ./sum --seeds 1..6 --jobs 3
-cmp ../out ../alone/report || fail "three threads give another report than one"
+same_bytes ../out ../alone/report || fail "three threads give another report than one"
 
 # A script in a rank may call such a command twice, and in one rank only. With `exec` the command is the rank.
 echo '"$SIMULATE" omp ./omp-probe --seeds 1..2 && "$SIMULATE" mpirun -n 2 ./mpi-probe --seeds 1..2 && echo both' >twice.sh
@@ -76,4 +76,4 @@ refused 'gets another run from the first seed' mpirun --json ./mpi-probe --seeds
 
 mv ../far/mark ../far/doomed
 exits 137 ranks omp ./omp-probe --seeds 1..6
-! grep -q '^result' ../out || fail "a verdict although a rank has died"
+no_match --or-empty '^result' ../out || fail "a verdict although a rank has died"

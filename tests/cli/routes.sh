@@ -44,16 +44,16 @@ END
   jq -r '.measures["kubernetes.services"].api | if .requests < 10 then "too few" elif .failed == 0 then "all"
     elif .by_workload == {} and .failed == .requests then "none" else "some" end' out
 }
-is() { [ "$(served "$2")" = "$1" ] || fail "$2: expected that $1 succeed, found $(served "$2")"; }
+succeed() { [ "$(served "$2")" = "$1" ] || fail "$2: expected that $1 succeed, found $(served "$2")"; }
 zero='backendRefs: [{name: api, port: 80, weight: 0}]'
 one='backendRefs: [{name: api, port: 80}]'
-is all "[{$one}]"
-is none "[{$zero}]"
-is none "[{matches: [{path: {value: /}}]}]"
-is all "[{backendRefs: [{name: other, port: 80, weight: 0}, {name: api, port: 80, weight: 1}]}]"
-is all "[{matches: [{headers: [{name: user, value: jason}]}], $zero}, {$one}]"
-is all "[{matches: [{path: {value: /old}}], $zero}, {matches: [{path: {value: /new}}], $one}]"
-is all "[{filters: [{type: RequestRedirect, requestRedirect: {scheme: https}}]}, {$one}]"
+succeed all "[{$one}]"
+succeed none "[{$zero}]"
+succeed none "[{matches: [{path: {value: /}}]}]"
+succeed all "[{backendRefs: [{name: other, port: 80, weight: 0}, {name: api, port: 80, weight: 1}]}]"
+succeed all "[{matches: [{headers: [{name: user, value: jason}]}], $zero}, {$one}]"
+succeed all "[{matches: [{path: {value: /old}}], $zero}, {matches: [{path: {value: /new}}], $one}]"
+succeed all "[{filters: [{type: RequestRedirect, requestRedirect: {scheme: https}}]}, {$one}]"
 says out 'requestRedirect'
 
 # istio DESTINATIONS

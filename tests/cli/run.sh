@@ -1,16 +1,11 @@
 #!/bin/sh
 # simulate run: what it reports, for people and for machines, and what it exits with.
 set -eu
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
 partition=scenarios/raft/partition.json
 mutant=scenarios/mutants/raft-seen-is-granted.json
-
-fail() {
-  echo "run: $*"
-  exit 1
-}
 
 # quick ARGUMENTS...: three virtual seconds without faults.
 quick() {
@@ -34,7 +29,7 @@ quick --seed 3 >"$scratch/ok" 2>"$scratch/err" || fail "a sound run: exit $?"
 [ ! -s "$scratch/err" ] || fail "a sound run wrote to stderr"
 grep -q "^verdict    every claim holds" "$scratch/ok" || fail "a sound run does not say so"
 quick --seed 3 --verbose | grep -q "raft.election-safety" || fail "the full report does not name the claims"
-grep -q "^reproduce" "$scratch/ok" && fail "a sound run has nothing to reproduce"
+no_match "^reproduce" "$scratch/ok" || fail "a sound run has nothing to reproduce"
 # A bar of the throughput is one column and three bytes.
 [ "$(LC_ALL=C sed 's/\xe2\x96./#/g' "$scratch/ok" | awk 'length > 80' | wc -l)" -eq 0 ] || fail "the report is wider than 80 columns"
 
@@ -47,7 +42,7 @@ status=0
 sh "$scratch/again" >"$scratch/out" || status=$?
 [ "$status" -eq 1 ] || fail "the command that reproduces a violation: exit $status"
 grep -o 'digest [0-9a-f]\{16\}' "$scratch/violated" >"$scratch/first"
-grep -o 'digest [0-9a-f]\{16\}' "$scratch/out" | cmp -s - "$scratch/first" || fail "the command that reproduces a violation does something else"
+grep -o 'digest [0-9a-f]\{16\}' "$scratch/out" | same_bytes - "$scratch/first" || fail "the command that reproduces a violation does something else"
 
 # For machines.
 quick --seed 3 --json >"$scratch/json"
@@ -64,10 +59,10 @@ grep -q '"status":"violated","message":".*","at_seconds":[0-9.]*,"event":[0-9]*'
 
 # One seed, one digest; another seed, another.
 digest_of() {
-  quick --seed "$1" --json | grep -o '"digest":"[0-9a-f]*"'
+  quick --seed "$1" --json | digest_in
 }
-[ "$(digest_of 5)" = "$(digest_of 5)" ] || fail "two runs of one seed have two digests"
-[ "$(digest_of 5)" != "$(digest_of 6)" ] || fail "two seeds have one digest"
+same_text "$(digest_of 5)" "$(digest_of 5)" || fail "two runs of one seed have two digests"
+other_text "$(digest_of 5)" "$(digest_of 6)" || fail "two seeds have one digest"
 quick --seed 5 --verify | grep -q "^deterministic two runs of .* events, seed 5, were equal" || fail "--verify"
 
 # What --set changes is what runs; a scenario comes from a pipe as well.

@@ -1,32 +1,25 @@
 #!/bin/sh
 # Scenario files as people type and save them: they are read, or refused with the cause.
 set -eu
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
 files=tests/reported/scenarios
-
-fail() {
-  echo "scenario_files: $*"
-  exit 1
-}
 
 # refused WORDS ARGUMENTS...
 refused() {
   words=$1
   shift
-  status=0
-  "$SIMULATE" "$@" >"$scratch/out" 2>"$scratch/err" || status=$?
-  [ "$status" -eq 2 ] || fail "$words: exit $status, should be 2"
+  exits 2 "$SIMULATE" "$@"
   grep -qF -e "$words" "$scratch/err" || fail "no \"$words\" in: $(cat "$scratch/err")"
 }
 
-digest() { "$SIMULATE" run "$@" --json | grep -o '"digest":"[0-9a-f]*"'; }
+digest() { "$SIMULATE" run "$@" --json | digest_in; }
 
 plain=$scratch/plain.json
 grep -v // "$files/comment.json" >"$plain"
-wanted=$(digest "$plain")
-same() { [ "$(digest "$@")" = "$wanted" ] || fail "$*: this is another run"; }
+usual=$(digest "$plain")
+same() { same_text "$(digest "$@")" "$usual" || fail "$*: this is another run"; }
 
 # Comments, trailing commas and encodings.
 for name in comment trailing-comma utf-16; do same "$files/$name.json"; done
@@ -67,7 +60,7 @@ refused 'did you mean "raft"?' run "$files/capitals.json"
 
 # Durations: in the file, in settings and in --set.
 sed 's/1.5S/1500ms/; s/5 s/5s/; s/30 secs/30s/; s/"1m"/"60s"/; s/1m30s/90s/' "$files/durations.json" >"$scratch/spelled.json"
-[ "$(digest "$files/durations.json")" = "$(digest "$scratch/spelled.json")" ] || fail "durations.json is misread"
+same_text "$(digest "$files/durations.json")" "$(digest "$scratch/spelled.json")" || fail "durations.json is misread"
 same "$plain" --set 'duration=9s 1000ms' --set 'systems.0.config={"election_timeout_min": "0.15 sec",}' --set 'network.loss=0 %'
 refused 'minutes or months' run "$plain" --set duration=1M
 refused 'its last number has no unit' run "$plain" --set 'within={"raft.leader-exists": "1m30"}'

@@ -1,15 +1,9 @@
 #!/bin/sh
 # The reports of run and sweep, and the story of a replay, fit one screen, and their counts are those of --verbose.
 set -eu
-
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
-
-fail() {
-  echo "screen: $*"
-  cat "$scratch/short"
-  exit 1
-}
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
+trap '[ $? -eq 0 ] || cat "$scratch/short"; rm -rf "$scratch"' EXIT
 
 ending() { sed -n '/^run  /,$p' "$1" | grep -v 'of wall clock'; }
 
@@ -21,7 +15,7 @@ fits() {
   "$SIMULATE" "$@" --verbose >"$scratch/full" || [ $? -eq 1 ]
   [ "$(wc -l <"$scratch/short")" -le "$lines" ] || fail "$*: more than $lines lines"
   sed '/^run  /,$d; / run .* --seed /d; / why .* --seed /d' "$scratch/short" | LC_ALL=C sed 's/\xe2\x96./#/g' | awk 'length > 80 { exit 1 }' || fail "$*: wider than 80 columns"
-  [ "$(ending "$scratch/short")" = "$(ending "$scratch/full")" ] || fail "$*: --verbose ends differently"
+  same_text "$(ending "$scratch/short")" "$(ending "$scratch/full")" || fail "$*: --verbose ends differently"
   [ "$(grep VIOLATED "$scratch/short")" = "$(grep VIOLATED "$scratch/full")" ] || fail "$*: a violated claim is missing"
   counted=$(grep -oE '  ?[0-9]+ holds?(,|$)' "$scratch/short" | awk '{ sum += $1 } END { print sum }')
   [ "$counted" -eq "$(grep -c '^  holds  ' "$scratch/full")" ] || fail "$*: --verbose does not have $counted claims that hold"
@@ -36,7 +30,7 @@ fits 24 run mutants/raft-votes-not-voters
 "$SIMULATE" replay "$scratch/bug.json" >"$scratch/replayed" || [ $? -eq 1 ]
 [ "$(sed -n '/^verdict/,$p' "$scratch/replayed" | wc -l)" -le 24 ] || fail "the verdict and the story of a replay do not fit a screen"
 [ "$(sed '/^event  *time/,$d' "$scratch/replayed" | wc -l)" -le 24 ] || fail "the report of a replay does not fit a screen"
-! grep -E '^.{81}' "$scratch/replayed" || fail "a replay is wider than 80 columns"
+no_match -E '^.{81}' "$scratch/replayed" || fail "a replay is wider than 80 columns"
 fits 24 sweep raft/partition --seeds 1..3
 fits 24 sweep mutants/raft-heartbeat-race --seeds 1..8
 fits 29 sweep mutants/raft-heartbeat-race --seeds 1..25 # a second cause is never left out

@@ -12,7 +12,7 @@ drawn() { # SEED
   grep drawn log
 }
 scenario 1 '"command": "./failing library"'
-[ "$(drawn 1)" = "$(drawn 1)" ] && [ "$(drawn 1)" != "$(drawn 2)" ] || fail "random numbers do not follow the seed"
+same_text "$(drawn 1)" "$(drawn 1)" && other_text "$(drawn 1)" "$(drawn 2)" || fail "random numbers do not follow the seed"
 says out 'violation of assert.never here.*at a.c:7; details: {"n":3}'
 
 cat >probe.py <<'END'

@@ -16,7 +16,7 @@ says out 'no program has reached a call with "unlink"'
 exits 0 "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1..2
 says out 'a fault at "unlink".*no such call'
 exits 0 "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1..2 --set faults.0.at_call=rename
-! grep -q 'a fault at' out || fail "a fault that has struck is listed: $(cat out)"
+no_match 'a fault at' out || fail "a fault that has struck is listed: $(cat out)"
 # Six seeds take the six places, however they are spread.
 probed 1 save '{"at": "0s", "kill": "n1", "at_call": true}' 2s
 exits 0 "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1..6 --jobs 2 --json

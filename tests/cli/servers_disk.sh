@@ -15,7 +15,7 @@ probed 12 files '{"at": "2s", "for": "1s", "crash": "s"}' 4s
 [ "$(grep -c ' synced=5000' log)" -eq 12 ] || fail "a synced file was lost: $(cat log)"
 logged 'found: old=1 synced=5000$'
 probed 1 files '{"at": "2s", "for": "1s", "crash": "n1", "wipe": true}' 4s
-! grep -q found log || fail "a wiped disk has files"
+no_match --or-empty found log || fail "a wiped disk has files"
 probed 6 refused_truncation '{"at": "2s", "for": "1s", "crash": "s"}' 4s
 logged 'errors: EACCES ETXTBSY ETXTBSY'
 [ "$(grep -c 'whole: True' log)" -eq 6 ] || fail "a truncation that failed has cost data: $(cat log)"

@@ -26,9 +26,9 @@ mv trace.jsonl full.jsonl
 ran 0
 ended_at 8
 events_in trace.jsonl >early
-events_in full.jsonl | head -n "$(wc -l <early)" | cmp - early || fail "it is no prefix of the full run"
+events_in full.jsonl | head -n "$(wc -l <early)" | same_bytes - early || fail "it is no prefix of the full run"
 results_in() { grep -o '"claim":.*"status":"[^"]*"' "$1"; }
-[ "$(results_in trace.jsonl)" = "$(results_in full.jsonl)" ] || fail "other results: $(results_in trace.jsonl)"
+same_text "$(results_in trace.jsonl)" "$(results_in full.jsonl)" || fail "other results: $(results_in trace.jsonl)"
 exits 0 "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1 --jobs 1
 says out 'the rest of a run in which all is decided'
 

@@ -12,7 +12,7 @@ job() {
   ran "$1"
 }
 shell() { job 0 "\"entrypoint\": [\"sh\", \"-c\", \"$1\"]${2:+, $2}"; }
-not_logged() { ! grep -q -e "$1" log || fail "\"$1\" is in the log"; }
+not_logged() { file_lacks log "$1"; }
 
 image app.tar '{"Entrypoint": ["echo", "entry"], "Cmd": ["default"], "Env": ["A=image", "B=image"], "User": "nobody",
                 "WorkingDir": "/made/here", "Volumes": {"/data": {}}}' \
@@ -78,7 +78,7 @@ for seed in 1 2 3 4 5 6; do
   ran 0 --seed $seed
   cat log >>all
   exits 0 setarch --uname-2.6 "$SIMULATE" run s.json --allow /bin/sh --trace copied.jsonl --seed $seed
-  cmp trace.jsonl copied.jsonl || fail "a copy of the image gives another run"
+  same_bytes trace.jsonl copied.jsonl || fail "a copy of the image gives another run"
 done
 mv all log
 for line in ^/d:8: ^/app/hidden:8:1 ^/app/modules/kept:7:1; do logged $line; done
@@ -96,7 +96,7 @@ not_logged ^child
 stopped '"cmd": ["sleep", "9"]'
 logged 'no handler'
 stopped '"cmd": ["sleep", "9"], "init": true'
-not_logged 'no handler'
+no_match --or-empty 'no handler' log || fail "the signal has not passed through init"
 
 # glibc without a shell, and the image's health check.
 image app.tar '{"Cmd": ["redis-server"], "Healthcheck": {"Test": ["CMD", "redis-cli", "ping"]}}' --program redis-server --program redis-cli

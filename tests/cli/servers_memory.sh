@@ -42,4 +42,4 @@ sed 's/sleep 1/sleep 2/' bundle.json >changed.json
 exits 4 "$SIMULATE" replay changed.json --allow /bin/sh --until 4s --stop-early
 # The whole run, which confirms the digest, leaves the files of the moment as they were.
 exits 0 "$SIMULATE" replay bundle.json --allow /bin/sh --until 4s --files confirmed
-cmp confirmed/n1/log at-bundle.json/n1/log || fail "the log is that of another moment"
+same_bytes confirmed/n1/log at-bundle.json/n1/log || fail "the log is that of another moment"

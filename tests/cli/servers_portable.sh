@@ -19,7 +19,7 @@ for name in $programs; do
   exits 0 "$SIMULATE" run "$name.json" --allow /bin/sh --bundle "$name.bundle"
   exits 0 ./without $all "$SIMULATE" replay "$name.bundle" --allow /bin/sh
   says out 'confirmed: the digest'
-  ! grep -q 'cannot be replaced' out || fail "$name: $(cat out)"
+  no_match 'cannot be replaced' out || fail "$name: $(cat out)"
 done
 for trap in cpuid rdtsc; do exits 0 ./without $trap "$SIMULATE" replay c.bundle --allow /bin/sh; done
 
@@ -29,7 +29,7 @@ if [ "$(uname -m)" = x86_64 ]; then
   jq '.host += {calls: 2, cpuid_traps: false, rdtsc_traps: true} | del(.digest, .run, .events)' c.bundle >former.bundle
   exits 0 "$SIMULATE" export former.bundle --allow /bin/sh --to jsonl
   says out '\[vdso\]'
-  ! grep -q 756d6953 out || fail "it has seen the brand of the simulated processor"
+  no_match 756d6953 out || fail "it has seen the brand of the simulated processor"
   stored=c.bundle
 fi
 
@@ -56,7 +56,7 @@ cc bytes.c -o bytes
 write_scenario bytes bytes ./bytes
 exits 0 ./without $all "$SIMULATE" run bytes.json --allow /bin/sh --trace trace.jsonl
 grep -q 'a20f310f 31 a2 f9' trace.jsonl || fail "data was changed: $(cat trace.jsonl)"
-! grep -q 'cannot be replaced' out || fail "data was taken for code: $(cat out)"
+no_match 'cannot be replaced' out || fail "data was taken for code: $(cat out)"
 
 # Code that no table describes is named, whatever the size of its file.
 printf '#include <x86intrin.h>\nint main(void) { return __rdtsc() == 0; }\n' >bare.c

@@ -79,7 +79,7 @@ for jobs in 1 3; do
   exits 1 "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1..12 --jobs $jobs --out bundles-$jobs
   grep -o 'digest [0-9a-f]*' out >digest-$jobs
 done
-cmp digest-1 digest-3
+same_bytes digest-1 digest-3
 set -- bundles-1/*.json
 case $1 in *-1.json) fail "the failing seed should be one that finds the disk made" ;; esac
 exits 1 "$SIMULATE" replay "$1" --allow /bin/sh
@@ -130,9 +130,9 @@ says err 'app starts before db is ready'
 says out 'reuse=nothing'
 exits 1 "$SIMULATE" run faultline-test/scenario.json --allow /bin/sh --set nemesis.until=0s --trace trace.jsonl
 grep -q 'it reuses the disk' trace.jsonl || fail "the database is not reused: $(cat err)"
-aims_at() { jq -e --arg of "$1" 'any(.nemesis.mix[]; .preempt.of? == $of or (.at_call and .kill.of? == $of))' faultline-test/scenario.json >/dev/null; }
+aims_at() { json_holds faultline-test/scenario.json 'any(.nemesis.mix[]; .preempt.of? == $of or (.at_call and .kill.of? == $of))' --arg of "$1"; }
 aims_at app || fail "no fault aims at the code of the application"
 ! aims_at db || fail "a fault aims at the code of a stock database"
 exits 0 "$SIMULATE" "$@" --dry-run --crash-first-start
 aims_at db || fail "--crash-first-start spares the code of a database"
-! grep -q '"reuse"' faultline-test/scenario.json || fail "--crash-first-start reuses a first start"
+no_match '"reuse"' faultline-test/scenario.json || fail "--crash-first-start reuses a first start"

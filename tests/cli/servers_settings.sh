@@ -17,10 +17,10 @@ exits 0 "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1
 says out 'upgrade of "files"'
 upgraded '"command": "echo second; sleep 99"'
 logged second
-! grep 'got an upgrade' out || fail "an upgrade that works is listed"
+no_match 'got an upgrade' out || fail "an upgrade that works is listed"
 scenario 1 '"command": "sleep 99"' '"duration": "2s", "swarm": {"config": {"s": {"cpu_seconds": [20, 30]}}}'
 ran 0
-! grep 'got an upgrade' out || fail "the choice of a swarm is taken for an upgrade"
+no_match 'got an upgrade' out || fail "the choice of a swarm is taken for an upgrade"
 
 # Shell commands override what `test` has written, as they did in 0.3.0.
 echo 'services: {web: {image: x, command: "false", healthcheck: {test: [CMD, "false"]}}}' >compose.yaml

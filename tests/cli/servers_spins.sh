@@ -37,4 +37,4 @@ ran 0
 logged 'done after [1-9]'
 mv log first
 ran 0
-cmp first log
+same_bytes first log

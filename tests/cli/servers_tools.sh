@@ -52,7 +52,7 @@ ran 1
 says out 'still ends and is restarted'
 scenario 1 '"command": "sleep 2", "on_exit": "restart"' "$quiet"
 ran 0
-! grep -q 'by itself' out || fail "a periodic job counts as a failure"
+no_match 'by itself' out || fail "a periodic job counts as a failure"
 scenario 1 '"command": "sleep 12; exit 1", "on_exit": "restart", "healthcheck": "true"' "$quiet"
 exits 0 "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1..2
 says out 'not checked:.* n1 exited with code 1 by itself'
@@ -60,7 +60,7 @@ says out 'not checked:.* n1 exited with code 1 by itself'
 # Lines of the log make no causes of their own.
 scenario 1 '"command": "head -c 9 /dev/urandom | base64 | tr -d 0-9; exit 3"'
 exits 1 "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1..3
-! grep -q 'causes' out || fail "one failure has several causes: $(cat out)"
+no_match 'causes' out || fail "one failure has several causes: $(cat out)"
 
 # Each change of a role is in the trace, also to a name of the same length.
 scenario 1 '"command": "echo I lead; sleep 1; echo I follow; sleep 9", "role_lines": ["primary=I lead", "replica=I follow"]'
@@ -94,8 +94,8 @@ says out 'after [0-9]* events, 2 faults'
 
 exits 0 "$SIMULATE" replay small.json --allow /bin/sh --until violation --files at
 grep -q 'state is lost' at/n1/log || fail "the log is not saved"
-cmp server.sh at/n1/files/node/server.sh
-cmp server.sh at/n1/files/.copy
+same_bytes server.sh at/n1/files/node/server.sh
+same_bytes server.sh at/n1/files/.copy
 exits 2 "$SIMULATE" replay small.json --allow /bin/sh --until violation --files at
 says err 'not empty'
 
@@ -109,11 +109,11 @@ says err 'the kernel differs: "2.6.32" then'
 sed 's/,"host":{[^}]*}//' small.json >older.json
 exits 4 "$SIMULATE" replay older.json --allow /bin/sh
 says err 'system calls were corrected'
-! grep -q 'not deterministic' err || fail "the program is blamed: $(cat err)"
+no_match 'not deterministic' err || fail "the program is blamed: $(cat err)"
 rm server.sh
 exits 0 "$SIMULATE" export small.json --to html --out small.html
 grep -q 'state is lost' small.html || fail "the export lacks the log"
-! grep -q '<b>serving' small.html || fail "a line of the log has become markup"
+no_match '<b>serving' small.html || fail "a line of the log has become markup"
 
 # SIGTERM drops the seed under way, although that has few events.
 marker=3$$.5
@@ -136,5 +136,5 @@ for _ in $(seq 100); do
   pgrep -f "^sleep $marker" >/dev/null || break
   sleep 0.1
 done
-! pgrep -f "^sleep $marker" >/dev/null || fail "a server has outlived simulate"
+exits 1 pgrep -a -f "^sleep $marker" # no server outlives simulate
 finish

@@ -13,8 +13,8 @@ reports() {
   filter=$2
   shift 2
   exits "$code" "$SIMULATE" run --json "$@"
-  jq -e "def claim(name): .claims[] | select(.name | endswith(name)); def saturation: .measures[\"services.table\"][0][\"saturation-percent\"]; $filter" \
-    "$scratch/out" >/dev/null || fail "$*: not $filter in $(jq -c 'del(.claims[] | select(.kind != "eventually"))' "$scratch/out")"
+  json_holds "$scratch/out" \
+    "def claim(name): .claims[] | select(.name | endswith(name)); def saturation: .measures[\"services.table\"][0][\"saturation-percent\"]; $filter" || fail "$*: not $filter in $(jq -c 'del(.claims[] | select(.kind != "eventually"))' "$scratch/out")"
 }
 healthy() { exits 0 "$SIMULATE" sweep --jobs 1 --seeds 1..5 "$@"; }
 holds='[claim("goodput-recovers").status] | all(. == "holds")'

@@ -48,20 +48,20 @@ tested() {
   cat out err >printed
   "$SIMULATE" export "$1"/*check*.json --stored --to jsonl >stored 2>/dev/null
   basic=$(printf me:SWORDFISH-3 | base64)
-  ! grep -r -e SWORDFISH -e "$basic" stored printed r.xml "$1" || fail "a credential is there"
+  no_match -r -e SWORDFISH -e "$basic" stored printed r.xml "$1" || fail "a credential is there"
 }
 
 tested plain
 grep -q 'name="test_worker_keeps_orders"' r.xml || fail "a test is renamed: $(cat r.xml)"
 grep -q '"label":"GET /orders"' stored || fail "a request has no label"
 grep -q 'amqp://shop:.*@broker/orders' stored || fail "more than the password of a URL is masked"
-! grep -e 4111-private -e '"bytes"' -e '"label":"[^"]*customer' stored || fail "the bundle has the data of packets"
+no_match -e 4111-private -e '"bytes"' -e '"label":"[^"]*customer' stored || fail "the bundle has the data of packets"
 says err 'the value of SPELT_PASSWORD, as the'
 
 tested whole --store-packets
 grep -q 4111-private stored || fail "the bundle lacks the data of packets"
 "$SIMULATE" export whole/*check*.json --stored --to pcap --out whole.pcapng 2>/dev/null
-! grep -a -e SWORDFISH -e "$basic" whole.pcapng || fail "the capture has a credential"
+no_match -a -e SWORDFISH -e "$basic" whole.pcapng || fail "the capture has a credential"
 
 # A replay has whole payloads, whatever the bundle holds.
 "$SIMULATE" export plain/*check*.json --allow /bin/sh --to jsonl | grep -q 4111-private || fail "the replay lacks a payload"

@@ -1,24 +1,17 @@
 #!/bin/sh
 # A failing run is made small: the small bundle replays to the same violation, its story fits a screen; bad input is refused.
 set -eu
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
 bundle=$scratch/bug.json
 small=$scratch/bug.min.json
-
-fail() {
-  echo "shrink: $*"
-  exit 1
-}
 
 # shrunk WANTED ARGUMENTS...: shrinks with these arguments and wants that exit code.
 shrunk() {
   wanted=$1
   shift
-  status=0
-  "$SIMULATE" shrink "$@" >"$scratch/out" 2>"$scratch/err" || status=$?
-  [ "$status" -eq "$wanted" ] || fail "shrink $*: exit $status, should be $wanted: $(cat "$scratch/err")"
+  exits_reading "$wanted" "$SIMULATE" shrink "$@"
 }
 
 # refused WANTED WORD ARGUMENTS...: the same, and it says why, prints nothing and writes nothing.
@@ -30,7 +23,7 @@ refused() {
   shrunk "$wanted" "$@"
   grep -q -e "$word" "$scratch/err" || fail "shrink $*: no complaint says \"$word\": $(cat "$scratch/err")"
   [ ! -s "$scratch/out" ] || fail "a refused shrink printed: $(cat "$scratch/out")"
-  find "$scratch" | sort | cmp -s - "$scratch/before" || fail "a refused shrink left something behind"
+  find "$scratch" | sort | same_bytes - "$scratch/before" || fail "a refused shrink left something behind"
 }
 
 # number OBJECT FIELD: of the last --json.
@@ -47,7 +40,7 @@ cp "$bundle" "$scratch/original"
 # The story, in 80 columns on one screen, with the violation at its end.
 shrunk 0 "$bundle"
 [ ! -s "$scratch/err" ] || fail "shrink complains: $(cat "$scratch/err")"
-cmp -s "$bundle" "$scratch/original" || fail "the bundle itself was changed"
+same_bytes "$bundle" "$scratch/original" || fail "the bundle itself was changed"
 if grep -v "^reproduce" "$scratch/out" | grep -E '^.{81}'; then fail "a line of more than 80 columns"; fi
 [ "$(sed -n '/^event  *time/,$p' "$scratch/out" | wc -l)" -le 24 ] || fail "the story is longer than a screen: $(wc -l <"$scratch/out") lines"
 grep -q "^mutant     first acts in event" "$scratch/out" || fail "the mutant is not told: $(cat "$scratch/out")"
@@ -72,7 +65,7 @@ after=$(number after deliveries)
 [ $((after * 20)) -lt "$before" ] || fail "$before deliveries became $after only"
 grep -q '"claim":"raft.election-safety"' "$scratch/out" || fail "--json has no claim"
 shrunk 0 "$bundle" --runs 3000 --out -
-cmp -s "$scratch/again.json" "$scratch/out" || fail "shrinking again, to standard output, comes to another bundle"
+same_bytes "$scratch/again.json" "$scratch/out" || fail "shrinking again, to standard output, comes to another bundle"
 
 # What is small stays small.
 shrunk 0 "$small" --json --out "$scratch/smaller.json"
@@ -83,7 +76,7 @@ torn=$scratch/torn.json
 "$SIMULATE" run scenarios/mutants/raft-term-vote-torn.json --seed 4 --bundle "$torn" >"$scratch/report" && fail "term-vote-torn was not caught"
 shrunk 0 "$torn" --out "$scratch/small-torn.json"
 sed 's/"mutant":"term-vote-torn"/"mutant":""/' "$scratch/small-torn.json" >"$scratch/correct.json"
-cmp -s "$scratch/small-torn.json" "$scratch/correct.json" && fail "the small bundle has no mutant"
+other_bytes "$scratch/small-torn.json" "$scratch/correct.json" || fail "the small bundle has no mutant"
 "$SIMULATE" replay "$scratch/correct.json" >"$scratch/replay" 2>&1 || true # another digest
 grep -q "^verdict    every claim holds" "$scratch/replay" || fail "the small run fails without its bug: $(cat "$scratch/replay")"
 
@@ -127,4 +120,4 @@ grep -q '"after":{"nodes":5,.*"seed_before":1,"seed_after":1,' "$scratch/out" ||
 "$SIMULATE" sweep mutants/election-no-second-election --stop-after 1 --out "$scratch/bully" >/dev/null || [ $? -eq 1 ]
 shrunk 0 "$scratch"/bully/*.json --runs 3000 --out "$scratch/bully.json"
 "$SIMULATE" export "$scratch/bully.json" --to jsonl >"$scratch/bully.jsonl"
-! grep '"kind":"drop".*"text":"omitted"' "$scratch/bully.jsonl" || fail "shrinking has lost a message"
+no_match '"kind":"drop".*"text":"omitted"' "$scratch/bully.jsonl" || fail "shrinking has lost a message"

@@ -13,9 +13,9 @@ exits 0 "$SIMULATE" view raft/figure-8 --caption all --light --diagram talk.svg
 says out talk-7.svg
 xmllint --noout talk-*.svg || fail "a slide is not XML"
 exits 0 "$SIMULATE" view raft/figure-8 --caption 3 --light --diagram one.svg
-cmp one.svg talk-3.svg || fail "caption 3 alone is another picture"
+same_bytes one.svg talk-3.svg || fail "caption 3 alone is another picture"
 exits 0 "$SIMULATE" view raft/figure-8 --caption 3 --diagram dark.svg
-! cmp -s one.svg dark.svg || fail "--light changes nothing"
+other_bytes one.svg dark.svg || fail "--light changes nothing"
 
 # export draws what the window draws.
 exits 0 "$SIMULATE" export raft/figure-8 --to svg
@@ -23,7 +23,7 @@ says out '>Vote granted=false<'
 says out '>boxes: a log, by term<'
 exits 0 "$SIMULATE" export raft/figure-8 --to svg --node S1 --node S2 --most 20 --out part.svg
 says err 'Only the first 20 of'
-! grep -q '>S3<' part.svg || fail "--node leaves S3 in"
+no_match '>S3<' part.svg || fail "--node leaves S3 in"
 
 exits 0 "$SIMULATE" view raft/figure-8 --caption all --diagram odd.svg \
   --set 'captions=[{"at": "20ms", "text": "</text><script>1</script> & \"Привет\"\u0001"}, {"at": "1h", "text": "late"}]'
@@ -34,7 +34,7 @@ grep -q '&lt;script&gt;.*Привет' odd-1.svg || fail "a caption is not in it
 
 # Captions are no part of a run, and do not keep shrink from removing the nodes that they name.
 "$SIMULATE" run raft/figure-8 | grep digest >with
-"$SIMULATE" run raft/figure-8 --set 'captions=[]' --set 'labels={}' | grep digest | cmp - with || fail "captions change the run"
+"$SIMULATE" run raft/figure-8 --set 'captions=[]' --set 'labels={}' | grep digest | same_bytes - with || fail "captions change the run"
 exits 1 "$SIMULATE" run raft/figure-8 --set systems.0.mutant=commit-old-term --bundle bug.json
 exits 0 "$SIMULATE" view bug.json --caption 2 --diagram bug.svg
 exits 0 "$SIMULATE" shrink bug.json --out small.json

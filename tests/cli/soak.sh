@@ -1,27 +1,20 @@
 #!/bin/sh
 # ./faultline soak: fresh seeds by turns, a planted bug among them that it must report, and the next soak behind the last.
 set -eu
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 export COLUMNS=300 # a row on one line, also with a long path
 
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
 FAULTLINE_SOAK=$scratch/soak
 export FAULTLINE_SOAK SIMULATE
 sound=scenarios/raft/crashes.json
 planted=scenarios/mutants/raft-heartbeat-race.json
 
-fail() {
-  echo "soak: $*"
-  exit 1
-}
-
 # soaked WANTED ARGUMENTS...: soaks and wants that exit code.
 soaked() {
   wanted=$1
   shift
-  status=0
-  sh "$FAULTLINE_SOURCE_DIR/faultline" soak "$@" >"$scratch/out" 2>"$scratch/err" || status=$?
-  [ "$status" -eq "$wanted" ] || fail "$*: exit $status, should be $wanted: $(cat "$scratch/out" "$scratch/err")"
+  exits "$wanted" sh "$FAULTLINE_SOURCE_DIR/faultline" soak "$@"
 }
 
 # The seed at which the last soak of the sound scenario began: the next one, less those in the table.

@@ -1,37 +1,30 @@
 #!/bin/sh
 # simulate soak --vary: a fixed share of the variations of the stock scenarios, and a control for each thing that it can report.
 set -eu
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 export COLUMNS=300 # a row on one line, also with a long path
 
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
 cd "$scratch"
-
-fail() {
-  echo "soak_vary: $*"
-  exit 1
-}
 
 # varied WANTED ARGUMENTS...: soaks from seed 1, and wants that exit code.
 varied() {
   wanted=$1
   shift
-  status=0
-  "$SIMULATE" soak --vary --from 1 "$@" >out 2>err || status=$?
-  [ "$status" -eq "$wanted" ] || fail "$*: exit $status, should be $wanted: $(cat out err)"
+  exits "$wanted" "$SIMULATE" soak --vary --from 1 "$@"
 }
 
-says() {
+shows() {
   grep -qE -e "$1" out || fail "no \"$1\" in: $(cat out)"
 }
 
 # The share: each kind of client, and each system that has a claim about serving them.
 varied 0 --runs 41 balancer/patroni
-says 'patroni.json +41 +39 +0 +0 '
+shows 'patroni.json +41 +39 +0 +0 '
 varied 0 --runs 3 balancer/nemesis balancer/one-slow-request-cured broker/batches broker/retention chain/failures \
   choreography/orders dynamo/nemesis isr/nemesis lock-service/tokens mesh/raft paxos/nemesis primary-backup/nemesis quorum/partition \
   raft/crashes raft/partition saga/orders serverless/nemesis serverless/retries services/nemesis two-phase-commit/chaos
-says '^not checked: [0-9]+ of [0-9]+ variations'
+shows '^not checked: [0-9]+ of [0-9]+ variations'
 
 # A bug that only other numbers show. The printed command and the bundle repeat it, and the number of threads changes nothing.
 cat >bug.json <<'END'
@@ -40,7 +33,7 @@ cat >bug.json <<'END'
  "within": {"raft.leader-exists": "1s"}}
 END
 varied 1 --runs 30 --jobs 1 bug.json
-says '^violation: clients.progress: '
+shows '^violation: clients.progress: '
 command=$(grep -m 1 -e ' run bug.json --seed [0-9]* --set quiet=6s$' out) || fail "no command: $(cat out)"
 status=0
 eval "$command" >again || status=$?
@@ -50,7 +43,7 @@ status=0
 [ "$status" -eq 1 ] || fail "the bundle: replay exits with $status"
 mv out one_thread
 varied 1 --runs 30 --jobs 3 bug.json
-cmp -s out one_thread || fail "three threads give another result: $(diff one_thread out)"
+same_bytes out one_thread || fail "three threads give another result: $(diff one_thread out)"
 
 # The next soak continues, and leaves the seeds of a soak without variations alone.
 "$SIMULATE" soak --vary --runs 2 bug.json >out 2>err || true
@@ -63,16 +56,16 @@ cat >busy.json <<'END'
  "clients": [{"interval": "10ms", "retry_after": "2s"}], "duration": "12s", "quiet": "6s"}
 END
 varied 0 --runs 24 busy.json
-says '^past a limit \(overload\): service.goodput-recovers'
+shows '^past a limit \(overload\): service.goodput-recovers'
 cat >tight.json <<'END'
 {"name": "tight", "systems": [{"protocol": "raft", "nodes": 3, "config": {"election_timeout_min": "300ms", "election_timeout_max": "400ms"}}],
  "duration": "3s", "quiet": "3s", "within": {"raft.leader-exists": "430ms"}, "checks": ["raft.leader-exists"]}
 END
 varied 0 --runs 14 tight.json
-says '^past a limit \(slower\): raft.leader-exists'
-says 'tight.json +14 +[0-9]+ +0 +[1-9] +[0-9]+ +[1-9]$' # a minimum above the maximum is refused
+shows '^past a limit \(slower\): raft.leader-exists'
+shows 'tight.json +14 +[0-9]+ +0 +[1-9] +[0-9]+ +[1-9]$' # a minimum above the maximum is refused
 varied 0 --runs 11 actors/supervision
-says '^past a limit \(settings\): actors.exact-result'
+shows '^past a limit \(settings\): actors.exact-result'
 # If the original fails too, the variation is not to blame.
 varied 1 --runs 11 actors/supervisor-gives-up
 

@@ -68,7 +68,7 @@ says out 'but got no answer'
 for _ in $(seq 10); do exits 0 "$SIMULATE" shrink b.json --out small.json; done
 exits 1 "$SIMULATE" replay small.json --verbose
 says out 'crash n1.*but got no answer'
-if grep -q 'pause n3' out; then fail "shrink has kept a fault that does not matter"; fi
+no_match 'pause n3' out || fail "shrink has kept a fault that does not matter"
 
 # ---- until its first step, a client changes nothing for the others; then it may write their values
 random='{"count": 2, "keys": 1, "unique_values": false, "think": "50ms"}'
@@ -76,7 +76,7 @@ scenario "$(three raft)" "$put"
 ran 0 --set "clients=[$random]" --history without.jsonl
 holds --set "clients=[$random, {\"steps\": [$put, $put]}]" --history with.jsonl
 says out 'holds raft.linearizable-kv'
-[ "$(sed -n 2,100p with.jsonl)" = "$(sed -n 2,100p without.jsonl)" ] || fail "a waiting client has changed the run"
+same_text "$(sed -n 2,100p with.jsonl)" "$(sed -n 2,100p without.jsonl)" || fail "a waiting client has changed the run"
 
 # ---- CRDTs. merges TYPE FIRST LEFT RIGHT RESULT: n1 and n2 edit during a partition, and every message arrives twice
 merges() {

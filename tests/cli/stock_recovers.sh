@@ -11,7 +11,7 @@ holds_within() { # EVENTS ARGUMENT...
   max_events=$1
   shift
   exits 0 "$SIMULATE" run "$@" --json
-  jq -e ".events < $max_events" out >/dev/null || fail "$*: $(jq .events out) events"
+  json_holds out ".events < $max_events" || fail "$*: $(jq .events out) events"
 }
 holds_within 5000 "$cases/swim-storm.json" --seed 3
 holds_within 100000 swim/partition --seed 4 --set nemesis=default

@@ -7,15 +7,15 @@ root=${FAULTLINE_SOURCE_DIR:-$(cd "$(dirname "$0")/../.." && pwd)}
 . "$root/tests/labs/common.sh"
 
 "$SIMULATE" export "$root/labs/two-leaders/1-run.json" --to story >told
-has told '   18 0.1650s cleo from anna: RequestVote term 1'
-has told 'entries [{term 1}], commit_index 0, read_round 0'
+contains told '   18 0.1650s cleo from anna: RequestVote term 1'
+contains told 'entries [{term 1}], commit_index 0, read_round 0'
 
 "$SIMULATE" export "$root/labs/two-leaders/1-run.json" --to story --most 5 >told
 [ "$(grep -cE '^ *[0-9]+ +[0-9.]+s ' told)" -le 5 ] || fail "--most has no effect: $(cat told)"
-has told 'from cleo, a duplicate: Vote term 1, granted true'
-has told 'left out: '
+contains told 'from cleo, a duplicate: Vote term 1, granted true'
+contains told 'left out: '
 "$SIMULATE" export "$root/labs/two-leaders/1-run.json" --to html >told
-has told '<td>anna</td><td>from cleo, a duplicate: Vote term 1, granted true; is leader now'
+contains told '<td>anna</td><td>from cleo, a duplicate: Vote term 1, granted true; is leader now'
 
 # `lab grade` has the story too.
 mkdir labs
@@ -27,7 +27,7 @@ sed 's/.*"scenario":\({.*}\)}$/\1/' "$root/labs/two-leaders/3-run.json" | tee la
 expect 0 echo grade echo --labs labs --junit marks.xml
 event=$("$SIMULATE" replay echo/failures/2.json | sed -n 's/^  *at [0-9.]*s, event \([0-9]*\).*/\1/p')
 grep -qE "^ *$event +[0-9.]+s " marks.xml || fail "the story lacks the event of the violation: $(cat marks.xml)"
-has marks.xml 'left out: '
+contains marks.xml 'left out: '
 
 cat >links.json <<'END'
 {"name": "links", "systems": [{"protocol": "raft", "nodes": 3}], "duration": "4s", "faults": [
@@ -44,13 +44,13 @@ END
 for text in 'link faults between n1 and n2: loss +50%' 'link faults end between n1 and n2' 'link faults from n2 to n3: delay +5ms' \
   'cut off n1 from n3' 'heal between n1 and n3' 'cut off, outgoing only, n3 to n2' 'heal from n3 to n2' 'clog between n1 and n2' \
   'unclog between n1 and n2'; do
-  has told "$text"
-  has report "$text"
+  contains told "$text"
+  contains report "$text"
 done
 grep -q 'cut off n1$' told || fail "a partition without a second side names one"
 grep -q 'clog from n3 to n[123] (leader)$' told || fail "the node with the role is not named: $(grep clog told)"
 
 # The violation is about request 0.
 "$SIMULATE" export "$root/docs/museum/runs/balancer-late-answer-passed-on.json" --to story >told
-has told 'lb-1 answers request 0 of c1'
+contains told 'lb-1 answers request 0 of c1'
 grep -q 'from c1: Request id {script 0, step 0}' told || fail "the request has no id: $(cat told)"

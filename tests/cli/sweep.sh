@@ -1,24 +1,17 @@
 #!/bin/sh
 # simulate sweep: the same result from any number of threads, a bundle of each cause, an end in time, and a clean one by Ctrl-C.
 set -eu
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
 partition=scenarios/raft/partition.json
 mutant=scenarios/mutants/raft-heartbeat-race.json
-
-fail() {
-  echo "sweep: $*"
-  exit 1
-}
 
 # swept WANTED ARGUMENTS...: sweeps and wants that exit code.
 swept() {
   wanted=$1
   shift
-  status=0
-  "$SIMULATE" sweep "$@" >"$scratch/out" 2>"$scratch/err" || status=$?
-  [ "$status" -eq "$wanted" ] || fail "$*: exit $status, should be $wanted: $(cat "$scratch/err")"
+  exits "$wanted" "$SIMULATE" sweep "$@"
 }
 
 # What may differ between two sweeps: how long they took.
@@ -40,14 +33,14 @@ for arguments in "--seeds 1..60" "--seeds 3..90 --stop-after 5 --json" "--seeds 
     swept 1 "$mutant" $arguments --jobs "$jobs"
     timeless "$scratch/out" >"$scratch/jobs$jobs"
   done
-  cmp -s "$scratch/jobs1" "$scratch/jobs4" || fail "$arguments: four threads come to something else than one"
+  same_bytes "$scratch/jobs1" "$scratch/jobs4" || fail "$arguments: four threads come to something else than one"
 done
 
 # Every claim holds.
 quick 0 --seeds 1..20 --verbose
 [ ! -s "$scratch/err" ] || fail "a sound sweep wrote to stderr"
 grep -q "^verdict    every claim holds in 20 seeds" "$scratch/out" || fail "a sound sweep does not say so"
-grep -q "^reproduce" "$scratch/out" && fail "a sound sweep has nothing to reproduce"
+no_match "^reproduce" "$scratch/out" || fail "a sound sweep has nothing to reproduce"
 grep -q "^  NOT REACHED  raft.snapshot-installed  *sometimes: no seed" "$scratch/out" || fail "what no seed reaches is not called out"
 quick 0 --seeds 9 --set quiet=0s --json
 grep -q '"first_seed":9,"last_seed":9,"seeds":1,"ended":null,"verdict":"ok"' "$scratch/out" || fail "a sweep of one seed: $(cat "$scratch/out")"
@@ -155,7 +148,7 @@ grep -q "^ended      by the time limit, with seeds 1\.\.[0-9]*$" "$scratch/out" 
 seeds=$(sed -n 's/^ended .*1\.\.\([0-9]*\)$/\1/p' "$scratch/out")
 timeless "$scratch/out" | grep -v -e "^ended" -e "^not checked: the seeds from" -e " seeds 1\.\." -e "^$" >"$scratch/limited"
 swept 0 "$partition" --seeds "1..$seeds"
-timeless "$scratch/out" | grep -v -e " seeds 1\.\." -e "^$" | cmp -s - "$scratch/limited" || fail "--time-limit comes to something else than its seeds"
+timeless "$scratch/out" | grep -v -e " seeds 1\.\." -e "^$" | same_bytes - "$scratch/limited" || fail "--time-limit comes to something else than its seeds"
 
 # So does Ctrl-C.
 "$SIMULATE" sweep "$mutant" --seeds 1..1000000000 --jobs 1 >"$scratch/out" 2>"$scratch/err" &

@@ -15,7 +15,7 @@ for option in --verbose --jobs=2; do
   exits 1 "$SIMULATE" sweep many.json --load ./buggy.so --seeds 1..100 $option
   says out 'failures 100 seeds, 12 causes'
   sed -n 's/^           \(.* run many.json .*\)/\1/p' out >commands
-  [ "$(sed -n 's/^reproduce  //p' out)" = "$(head -n 1 commands)" ] || fail "reproduce is not for the first cause: $(cat out)"
+  same_text "$(sed -n 's/^reproduce  //p' out)" "$(head -n 1 commands)" || fail "reproduce is not for the first cause: $(cat out)"
   while read -r command; do sh -c "$command --json" | jq -c '.claims[] | select(.status == "violated").name'; done <commands >claims
   [ "$(sort -u claims | wc -l)" -eq 12 ] || fail "the commands show these claims: $(cat claims)"
 done
@@ -23,7 +23,7 @@ done
 exits 1 "$SIMULATE" sweep many.json --load ./buggy.so --seeds 1..100 --out bugs --json
 jq -r '.groups[].bundle' out >names
 [ "$(find bugs -type f | tr '[:upper:]' '[:lower:]' | sort -u | wc -l)" -eq 12 ] || fail "there are not 12 bundles: $(ls bugs)"
-! LC_ALL=C grep '[^!-~]\|["*:<>?|\\]\|.\{143\}' names || fail "these names are not portable"
+(export LC_ALL=C && no_match '[^!-~]\|["*:<>?|\\]\|.\{143\}' names) || fail "these names are not portable"
 # shellcheck disable=SC2016 # a variable of jq
 is 'all(.groups[]; .cheapest.seed as $seed | .bundle | endswith("-\($seed).json"))'
 grep -q '^bugs/assert.fine\[a=b\]-[0-9]*.json$' names || fail "a portable name has changed: $(cat names)"

@@ -1,15 +1,10 @@
 #!/bin/sh
 # simulate sweep under mpirun: three processes come to what one comes to.
 set -eu
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
 mutant=scenarios/mutants/raft-heartbeat-race.json
-
-fail() {
-  echo "sweep_ranks: $*"
-  exit 1
-}
 
 # Open MPI leaves memory behind that a sanitizer would take for our own leaks.
 ASAN_OPTIONS=${ASAN_OPTIONS:+$ASAN_OPTIONS:}detect_leaks=0
@@ -45,7 +40,7 @@ for arguments in "--seeds 1..150" "--seeds 1..150 --json" "--seeds 1..100000 --s
     [ "$status" -eq 1 ] || fail "$arguments: exit $status: $(cat "$scratch/err")"
     timeless "$scratch/out" >"$scratch/$(basename "$runner")"
   done
-  cmp "$scratch/$(basename "$SIMULATE")" "$scratch/ranks" || fail "$arguments: three ranks come to something else than one process"
+  same_bytes "$scratch/$(basename "$SIMULATE")" "$scratch/ranks" || fail "$arguments: three ranks come to something else than one process"
 done
 
 # Bundles, a scenario that only rank 0 can read, and an end in time.

@@ -69,7 +69,7 @@ echo ' ' >>faultline-test/scenario.json
 cp faultline-test/scenario.json edited
 exits 0 "$SIMULATE" test --dry-run
 says out 'scenario-2.json'
-cmp edited faultline-test/scenario.json
+same_bytes edited faultline-test/scenario.json
 
 # Compose does not wait for a service that has only started.
 cat >compose.yaml <<'END'

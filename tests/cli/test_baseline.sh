@@ -23,7 +23,7 @@ tested 3 --write-baseline known.json
 says out 'known 2 of 2 seeds.* verdict undecided'
 tested 3 --baseline known.json --write-baseline known.json --junit report.xml
 says out 'the rest of the run without the nemesis: it has ended at a known failure .*the id is empty'
-! grep '<failure' report.xml || fail "a known failure is red"
+no_match '<failure' report.xml || fail "a known failure is red"
 
 # Another bug is new.
 service 'sleep 2; echo "fatal: too many starts"; exit 1'

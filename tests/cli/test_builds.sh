@@ -29,7 +29,7 @@ exits 0 buildah pull oci-archive:base.tar
 buildah tag "${id#sha256:}" docker.io/library/python:3 docker.io/library/debian
 for name in dockerfile-cmd dockerfile-entrypoint chown shared-volume; do
   tested 0 "$cases/$name/compose.yaml" --out "$name"
-  if grep 'local program' out; then fail "$name has not run its image"; fi
+  no_match 'local program' out || fail "$name has not run its image"
 done
 says out 'python:3, from the store'
 
@@ -61,7 +61,7 @@ cp faultline-test/scenario.json before
 echo second >app/version
 tested 0
 [ ! -e faultline-test/scenario-2.json ] || fail "a rebuilt image gives a further scenario"
-if cmp -s before faultline-test/scenario.json; then fail "the scenario has the image of an earlier build"; fi
+other_bytes before faultline-test/scenario.json || fail "the scenario has the image of an earlier build"
 
 rm app/version
 tested 2

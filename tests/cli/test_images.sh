@@ -87,7 +87,7 @@ configs: {greet: {content: "#!/bin/sh\necho hello: ${TOKEN}"}}
 END
 calm 0 --exit-code-from check
 [ ! -e new ] || fail "a container has written into the project"
-if grep -r SWORDFISH faultline-test; then fail "a secret is stored"; fi
+no_match -r SWORDFISH faultline-test || fail "a secret is stored"
 setting web listens true
 setting worker listens null
 

@@ -14,31 +14,31 @@ tested() { # CODE [OPTION...]
   rm -rf faultline-test
   exits "$code" "$SIMULATE" test --image "web=$scratch/i.tar" --seeds 1 "$@"
 }
-# is FILTER: of the scenario that the command has written, as a run has it.
-is() {
+# scenario_is FILTER: of the scenario that the command has written, as a run has it.
+scenario_is() {
   "$SIMULATE" run faultline-test/scenario.json --allow /bin/sh --bundle bundle.json >run.log
-  jq -e ".scenario | $1" bundle.json >/dev/null || fail "not $1 in: $(jq -c .scenario bundle.json)"
+  file_is bundle.json ".scenario | $1"
 }
 
 tested 0 --no-round
 says out 'faults that aim at a leader among replicas (--nemesis-edition 2)'
-is 'any(.nemesis.mix[]; .then) | not'
+scenario_is 'any(.nemesis.mix[]; .then) | not'
 tested 0 --no-round --nemesis-edition 2 --without-faults power-loss,preemption
-is 'any(.nemesis.mix[]; .then) and ([.nemesis.mix | .. | objects | .crash, .preempt] | any | not)'
+scenario_is 'any(.nemesis.mix[]; .then) and ([.nemesis.mix | .. | objects | .crash, .preempt] | any | not)'
 says out 'faults that the nemesis is without: power-loss, preemption'
-if grep -q 'aim at a leader' out; then fail "edition 2 has those faults: $(cat out)"; fi
+no_match 'aim at a leader' out || fail "edition 2 has those faults: $(cat out)"
 tested 0 --no-nemesis
-if grep -q 'nemesis-edition' out; then fail "that advice would be refused: $(cat out)"; fi
+no_match 'nemesis-edition' out || fail "that advice would be refused: $(cat out)"
 tested 0 --only-faults kill
-is 'all(.nemesis.mix[]; .kill or .stop)'
+scenario_is 'all(.nemesis.mix[]; .kill or .stop)'
 
 digest() { # [OPTION...]
   tested 0 --no-round "$@"
   grep -o 'digest [0-9a-f]*' out
 }
 later=$(digest --faults-at 12s)
-[ "$later" = "$(digest --set nemesis.at=12s)" ] || fail "--faults-at is not nemesis.at"
-[ "$later" != "$(digest)" ] || fail "--faults-at has no effect"
+same_text "$later" "$(digest --set nemesis.at=12s)" || fail "--faults-at is not nemesis.at"
+other_text "$later" "$(digest)" || fail "--faults-at has no effect"
 
 tested 2 --only-faults kil
 says err 'did you mean "kill"'

@@ -13,9 +13,9 @@ reports() {
   filter=$2
   shift 2
   exits "$code" "$SIMULATE" run --json "$@"
-  jq -e "def claim(name): .claims[] | select(.name == name); $filter" out >/dev/null || fail "$*: not $filter in $(cat out)"
+  json_holds out "def claim(name): .claims[] | select(.name == name); $filter" || fail "$*: not $filter in $(cat out)"
 }
-digest() { "$SIMULATE" run --json "$@" | jq -r .digest; }
+digest() { "$SIMULATE" run --json "$@" | digest_in; }
 
 # ---- Slow through settings, size and delays.
 cat >election.json <<'END'
@@ -39,7 +39,7 @@ reports 0 'claim("raft.knows-leader").message | contains("held back")' tail.json
 reports 1 '.violation == "raft.knows-leader"' tail.json --set 'within={"raft.knows-leader": "1s"}'
 reports 0 '.not_checked | has("raft.knows-leader")' tail.json --set 'within={"raft.knows-leader": "1s"}' --set 'skip=["raft.knows-leader"]'
 exits 2 "$SIMULATE" run tail.json --set 'skip=["raft.knows-leader"]' --set 'checks=["raft.knows-leader"]'
-[ "$(digest tail.json)" = "$(digest tail.json --set 'checks=["raft.election-safety"]')" ] || fail "a copy has changed the run"
+same_text "$(digest tail.json)" "$(digest tail.json --set 'checks=["raft.election-safety"]')" || fail "a copy has changed the run"
 
 # ---- Stuck, though the run ends before the bound. Sites that are alike for a moment prove nothing.
 cat >silent.json <<'END'
@@ -47,7 +47,7 @@ cat >silent.json <<'END'
  "clients": [{"count": 3, "think": "100ms"}], "duration": "10s"}
 END
 reports 1 '.violation == "gossip.convergence" and .virtual_seconds == 10' silent.json
-[ "$(digest silent.json)" = "$(digest silent.json --set quiet=0s)" ] || fail "a copy has changed the digest"
+same_text "$(digest silent.json)" "$(digest silent.json --set quiet=0s)" || fail "a copy has changed the digest"
 reports 0 'claim("gossip.convergence").status == "not-judged"' silent.json --set quiet=0s
 exits 1 "$SIMULATE" sweep silent.json --seeds 1..20 --set duration=70s --set quiet=60s --set clients.0.keys=1 --out bugs
 says out 'violation in 20 of 20'

@@ -43,7 +43,7 @@ ran 1
 says out 'service-returns .* fails GET :8000/worker with status 500'
 web '"/stale"' '"think": "200ms"' "$killed"
 ran 0 --json
-jq -e '.clients.failed >= 7 and any(.claims[]; .name == "servers.service-returns" and .status == "holds")' out >/dev/null
+is '.clients.failed >= 7 and any(.claims[]; .name == "servers.service-returns" and .status == "holds")'
 web '"/slow"' '"think": "200ms", "give_up_after": "5s"' "$killed"
 ran 0
 web '' '"interval": "100ms"' '"duration": "4s"'
@@ -89,11 +89,11 @@ services:
       requests: [{method: POST, path: /orders, headers: {X-Key: "${KEY}"}, body: "{}", status: 201}]
 END
 exits 0 "$SIMULATE" test --seeds 1 --json --junit junit.xml --request "$(printf 'web=POST /orders 201\nX-Key: a b\n\n{}')"
-jq -e '.requests > 200 and any(.claims[]; .name == "promises.fast" and .holds == 1)' out >/dev/null
+is '.requests > 200 and any(.claims[]; .name == "promises.fast" and .holds == 1)'
 grep -q "name=\"requests\" value=\"$(jq .requests out)\"" junit.xml || fail "JUnit has no count of requests"
 rm -r faultline-test
 exits 1 "$SIMULATE" test --seeds 1 --promise 'web.errors<=0%'
-! grep -r -q "X-Key: a b" faultline-test || fail "the value of a variable is stored"
+no_match -r "X-Key: a b" faultline-test || fail "the value of a variable is stored"
 says out 'promises.web.errors-at_most .* Faultline sent [1-9]'
 exits 1 "$SIMULATE" test --seeds 1 --request web=/404
 says err 'fails without any fault'

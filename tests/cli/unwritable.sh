@@ -2,16 +2,11 @@
 # Whatever cannot be written costs nothing else: the place is looked at before the work, the report comes all the same, and nothing
 # half-written is left behind.
 set -eu
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
 partition=scenarios/raft/partition.json
 bug=scenarios/mutants/raft-votes-not-voters.json
-
-fail() {
-  echo "unwritable: $*"
-  exit 1
-}
 
 quick() {
   "$SIMULATE" run "$partition" --seed 4 --set duration=1s --set 'faults=[]' "$@"
@@ -75,7 +70,7 @@ status=0
 status=0
 (ulimit -f 4 && "$SIMULATE" shrink "$scratch/bug.json" --runs 300) 2>&1 | cat >"$scratch/out" || status=$?
 grep -q '^shrunk ' "$scratch/out" && grep -q 'bug.min.json: cannot write it' "$scratch/out" || fail "shrink on a full disk: $(cat "$scratch/out")"
-if grep -q '^reproduce ' "$scratch/out"; then fail "shrink suggests to replay a bundle that is not there"; fi
+no_match '^reproduce ' "$scratch/out" || fail "shrink suggests to replay a bundle that is not there"
 nothing_left "shrink on a full disk"
 
 # Ctrl-C and TERM leave nothing behind. The run would take minutes.

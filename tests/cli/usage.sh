@@ -1,25 +1,18 @@
 #!/bin/sh
 # Every command teaches itself, and refuses what it does not understand with exit code 2 and a word on stderr.
 set -eu
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
 commands="run replay diff export check list describe validate schema"
 partition=scenarios/raft/partition.json
-
-fail() {
-  echo "usage: $*"
-  exit 1
-}
 
 # refused WHAT WORD ARGUMENTS...: exits 2, says WORD on stderr and nothing on stdout.
 refused() {
   what=$1
   word=$2
   shift 2
-  status=0
-  "$SIMULATE" "$@" >"$scratch/out" 2>"$scratch/err" </dev/null || status=$?
-  [ "$status" -eq 2 ] || fail "$what: exit $status, should be 2"
+  exits 2 "$SIMULATE" "$@"
   [ ! -s "$scratch/out" ] || fail "$what wrote to stdout: $(cat "$scratch/out")"
   grep -q -e "$word" "$scratch/err" || fail "$what does not say \"$word\": $(cat "$scratch/err")"
 }

@@ -8,7 +8,7 @@ needs_namespaces
 needs_modules http.server
 cp -R "$FAULTLINE_SOURCE_DIR/tests/variables/." .
 bundle() { grep -l '"kind":"bundle"' faultline-test/*.json | head -n 1; }
-hidden() { ! grep -r SWORD "$scratch/out" "$scratch/err" "$@" || fail "a password is shown"; }
+hidden() { no_match -r SWORD "$scratch/out" "$scratch/err" "$@" || fail "a password is shown"; }
 
 cd "$scratch/env-hides"
 exits 1 "$SIMULATE" test --seeds 1..6 --jobs 1

@@ -1,14 +1,8 @@
 #!/bin/sh
 # simulate view: pictures of scenarios, bundles and traces without a display, the same every time; bad input.
 set -eu
-
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
-
-fail() {
-  echo "view: $*"
-  exit 1
-}
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 
 # viewed STATUS ARGUMENT...: the command with these arguments exits so.
 viewed() {
@@ -45,19 +39,19 @@ partition=scenarios/raft/partition.json
 viewed 0 "$partition" --seed 7 --at 11.2s --zoom 50ms --panel event --size 900x600 --screenshot "$scratch/one.png"
 drawn 900 600 "$scratch/one.png"
 viewed 0 "$partition" --seed 7 --at 11.2s --zoom 50ms --panel event --size 900x600 --screenshot "$scratch/two.png"
-cmp -s "$scratch/one.png" "$scratch/two.png" || fail "the same picture twice is not the same"
+same_bytes "$scratch/one.png" "$scratch/two.png" || fail "the same picture twice is not the same"
 viewed 0 "$partition" --seed 8 --at 11.2s --zoom 50ms --panel event --size 900x600 --screenshot "$scratch/two.png"
-if cmp -s "$scratch/one.png" "$scratch/two.png"; then fail "another seed gives the same picture"; fi
+other_bytes "$scratch/one.png" "$scratch/two.png" || fail "another seed gives the same picture"
 viewed 0 "$partition" --seed 7 --at 11.2s --zoom 50ms --scale events --light --size 900x600 --screenshot "$scratch/two.png"
-if cmp -s "$scratch/one.png" "$scratch/two.png"; then fail "another axis and other colours give the same picture"; fi
+other_bytes "$scratch/one.png" "$scratch/two.png" || fail "another axis and other colours give the same picture"
 
 viewed 0 "$partition" --seed 7 --at 11.2s --past --zoom 50ms --panel event --size 900x600 --screenshot "$scratch/two.png"
-if cmp -s "$scratch/one.png" "$scratch/two.png"; then fail "the whole past gives the same picture"; fi
+other_bytes "$scratch/one.png" "$scratch/two.png" || fail "the whole past gives the same picture"
 
 # A bundle and a trace of the run.
 "$SIMULATE" run "$partition" --seed 7 --bundle "$scratch/b.json" --trace "$scratch/t.jsonl.zst" >/dev/null
 viewed 0 "$scratch/b.json" --at 11.2s --zoom 50ms --panel event --size 900x600 --screenshot "$scratch/two.png"
-cmp -s "$scratch/one.png" "$scratch/two.png" || fail "the bundle's picture is not that of its run"
+same_bytes "$scratch/one.png" "$scratch/two.png" || fail "the bundle's picture is not that of its run"
 viewed 0 "$scratch/t.jsonl.zst" --at 11.2s --zoom 50ms --panel event --size 900x600 --screenshot "$scratch/trace.png"
 drawn 900 600 "$scratch/trace.png"
 

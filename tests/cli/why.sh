@@ -2,26 +2,20 @@
 # `why` names the events that made a failure likely: the same ones whatever the number of threads. It says so where there is nothing
 # to explain, and stops when it is told to.
 set -eu
-
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
-
-fail() {
-  echo "why: $*"
-  exit 1
-}
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 
 # A vote that arrives twice and is counted twice. The decisive event is the request that reached one server twice.
 "$SIMULATE" run scenarios/mutants/raft-votes-not-voters.json --seed 1 --bundle "$scratch/bug.json" >"$scratch/out" || [ $? -eq 1 ]
 "$SIMULATE" why "$scratch/bug.json" >"$scratch/one"
 "$SIMULATE" why scenarios/mutants/raft-votes-not-voters.json --seed 1 --events 1 >"$scratch/of-seed"
-[ "$(head -n 3 "$scratch/of-seed")" = "$(head -n 3 "$scratch/one")" ] || fail "its seed has another violation: $(cat "$scratch/of-seed")"
+same_text "$(head -n 3 "$scratch/of-seed")" "$(head -n 3 "$scratch/one")" || fail "its seed has another violation: $(cat "$scratch/of-seed")"
 small=docs/museum/runs/raft-votes-not-voters.json
 "$SIMULATE" why "$small" -j 1 >"$scratch/first"
 "$SIMULATE" why "$small" -j 2 >"$scratch/two"
 grep -v '^tried' "$scratch/first" >"$scratch/one.told"
 grep -v '^tried' "$scratch/two" >"$scratch/two.told"
-cmp "$scratch/one.told" "$scratch/two.told" || fail "two threads tell something else than one"
+same_bytes "$scratch/one.told" "$scratch/two.told" || fail "two threads tell something else than one"
 grep -q '^the risk rises from .* to 100 %$' "$scratch/one" || fail "no event made it certain: $(cat "$scratch/one")"
 tr -s ' \n' ' ' <"$scratch/one" | grep -q 'RequestVote reaches [^;]*n2 after [^;]*n2 after' || fail "the request that arrived twice is not told: $(cat "$scratch/one")"
 "$SIMULATE" why "$small" --json >"$scratch/json"
@@ -51,16 +45,14 @@ acts paxos-stands-once '(left out of this run)'
 # Without the violation that ended the run, its tokens double at every hop. That must not take forever.
 "$SIMULATE" run scenarios/mutex/ring.json --set network.duplicate=20% --bundle "$scratch/doubled.json" >"$scratch/out" || [ $? -eq 1 ]
 timeout 60 "$SIMULATE" why "$scratch/doubled.json" >"$scratch/out" || fail "tokens that double: exit $?"
-if grep -q "^mutant" "$scratch/out"; then fail "a mutant is told, but the scenario has none"; fi
+no_match "^mutant" "$scratch/out" || fail "a mutant is told, but the scenario has none"
 
 # expect STATUS SENTENCE ARGUMENT...
 expect() {
   wanted=$1
   sentence=$2
   shift 2
-  status=0
-  "$SIMULATE" why "$@" >"$scratch/out" 2>"$scratch/err" || status=$?
-  [ "$status" -eq "$wanted" ] || fail "$*: exit $status instead of $wanted"
+  exits "$wanted" "$SIMULATE" why "$@"
   grep -qF -e "$sentence" "$scratch/err" "$scratch/out" || fail "$*: no \"$sentence\" in: $(cat "$scratch/err" "$scratch/out")"
 }
 "$SIMULATE" run scenarios/raft/partition.json --set duration=1s --set 'faults=[]' --bundle "$scratch/good.json" >"$scratch/out"

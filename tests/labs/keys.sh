@@ -1,21 +1,14 @@
 #!/bin/sh
 # keys.mjs finds seeds with which a solution of a lab fails, and says how many seeds it has tried.
 set -eu
-# shellcheck source=tests/support/skip.sh
-. "$FAULTLINE_SOURCE_DIR/tests/support/skip.sh"
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 
 needs node
 root=$FAULTLINE_SOURCE_DIR
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
 printf '<!-- keys: begin -->\n<!-- keys: end -->\n' >"$scratch/table.md"
 export FAULTLINE_KEYS="$scratch/table.md"
-
-fail() {
-  echo "keys: $*"
-  cat "$scratch/table.md"
-  exit 1
-}
+trap '[ $? -eq 0 ] || cat "$scratch/table.md"; rm -rf "$scratch"' EXIT
 
 node "$root/tests/labs/keys.mjs" --measure lost-write || fail "the solution should hold"
 grep -q '4-price.* | 20 | 1 | 0 |$' "$scratch/table.md" || fail "the table does not say that 20 seeds hold"

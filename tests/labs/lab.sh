@@ -18,8 +18,8 @@ simulate=${SIMULATE:-$root/build/release/bin/simulate}
 . "$here/screen.sh"
 # shellcheck source=tests/labs/saving.sh
 . "$here/saving.sh"
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
+# shellcheck source=tests/support/script.sh
+. "$root/tests/support/script.sh"
 cd "$scratch"
 
 # Programs that differ only in their folder are compiled once, if there is a ccache.
@@ -36,7 +36,7 @@ for run in "$root/labs/$lab"/*-run.json; do
   for look in "replay $given" "replay $given --until 10 --json" "export $given --to html" "export $given --to jsonl"; do
     # shellcheck disable=SC2086 # words
     "$simulate" $look >seen 2>&1 || [ $? -eq 1 ]
-    ! grep -q -e "$bug" seen "$given" given-out/lesson.md || { echo "$look: it names the bug, $bug" && exit 1; }
+    no_match -e "$bug" seen "$given" given-out/lesson.md || fail "$look: it names the bug, $bug"
   done
 done
 

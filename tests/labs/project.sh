@@ -81,7 +81,7 @@ right_solution() {
     sh "$solutions/solution.sh" "$language" $((part - 1)) "$before"
     exits 0 "$SIMULATE" lab start "$(lab_of "$part")"
     for file in "$before"/raft.* "$before"/node.*; do
-      cmp "$file" "$(lab_of "$part")/${file##*/}" || fail "$file has not come along"
+      same_bytes "$file" "$(lab_of "$part")/${file##*/}" || fail "$file has not come along"
     done
   fi
   cd "$(lab_of "$part")"

@@ -30,6 +30,6 @@ exits 0 "$SIMULATE" replay bundle.json --allow /bin/sh --until 59min --files aga
 wait
 
 diff on-linux again/n1/files/node/found >differences || fail "a node (>) differs from Linux (<): $(head -n "${LINES_SHOWN:-60}" differences)"
-! grep -A 12 -e BROKEN -e Traceback on-linux || fail "a probe is broken"
+no_match -A12 -e BROKEN -e Traceback on-linux || fail "a probe is broken"
 [ -n "${1:-}" ] || [ "$(wc -l <on-linux)" -gt $((200 + 400 * ${LAST_SEED:-12})) ] || fail "the probes have said too little"
 finish

@@ -20,7 +20,7 @@ tested() {
 needs_ptrace() {
   needs_tracing
   tested 0 -w unique-ids --bin "$nodes/shell_node.sh" --node-count 1 --time-limit 0.1 --rate 100
-  ! grep -q -e 'runs in real time' -e 'other addresses' out || fail "the system allows tracing, but: $(cat out)"
+  no_match -e 'runs in real time' -e 'other addresses' out || fail "the system allows tracing, but: $(cat out)"
 }
 
 # repeats FLAG...: two tests give the same files, another seed gives others, and a replay agrees.
@@ -31,7 +31,7 @@ repeats() {
   mv t first
   tested 0 "$@"
   diff -r first t >differences || fail "$*: two runs differ: $(head -c 600 differences)"
-  ! cmp -s other/history.edn t/history.edn || fail "$*: two seeds give one run"
+  other_bytes other/history.edn t/history.edn || fail "$*: two seeds give one run"
   rm -r first other
 }
 

@@ -2,16 +2,11 @@
 # The pages leave nothing out: every field of a scenario, every command with its options, every protocol and every mutant has its
 # place, and every link leads to something.
 set -eu
+# shellcheck source=tests/support/script.sh
+. "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 
 root=$FAULTLINE_SOURCE_DIR
 docs=$root/docs
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
-
-fail() {
-  echo "pages: $*"
-  exit 1
-}
 
 simulate() { "$SIMULATE" "$@"; }
 

@@ -15,8 +15,8 @@ here=$(cd "$(dirname "$0")" && pwd)
 root=${FAULTLINE_SOURCE_DIR:-$(cd "$here/../.." && pwd)}
 update=''
 program=${SIMULATE:-$(command -v simulate || echo "$root/build/release/bin/simulate")}
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
+# shellcheck source=tests/support/script.sh
+. "$root/tests/support/script.sh"
 
 mkdir "$scratch/bin"
 ln -s "$program" "$scratch/bin/simulate"

@@ -46,15 +46,15 @@ installs
 none "the installation has lost" "$(released . | comm -23 - installed)"
 none "includes that the installation lacks" "$(unresolved)"
 
-exits 0 "$cxx" -std=c++20 -fsyntax-only -I "$include" "$release/programs/headers.cpp"
+exits 0 "$cxx" -std=c++23 -fsyntax-only -I "$include" "$release/programs/headers.cpp"
 
 # module_repeats PROGRAM SCENARIO BUNDLE, if the release has that program. The command line is that of modules.md.
 module_repeats() {
   [ -f "$release/programs/$1" ] || return 0
-  exits 0 "$cxx" -std=c++20 -O1 -shared -fPIC -I "$include" "$release/programs/$1" -o module.so
+  exits 0 "$cxx" -std=c++23 -O1 -shared -fPIC -I "$include" "$release/programs/$1" -o module.so
   code=$(jq 'if .verdict == "ok" then 0 else 1 end' "$release/program-bundles/$3")
   exits "$code" prefix/bin/simulate run "$release/inputs/$2" --load ./module.so --json
-  [ "$(jq -r .digest out)" = "$(jq -r .digest "$release/program-bundles/$3")" ] || fail "$1 gives another run: $(jq -r .digest out)"
+  same_text "$(jq -r .digest out)" "$(jq -r .digest "$release/program-bundles/$3")" || fail "$1 gives another run: $(jq -r .digest out)"
 }
 module_repeats module.cpp kettle.json module-kettle.json
 module_repeats replayed.cpp meter.json replayed-meter.json

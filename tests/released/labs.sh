@@ -18,10 +18,10 @@ esac
 
 cp -R "$folder" "$lab"
 (cd "$lab" && exits 0 "$SIMULATE" lab hint)
-jq -e --slurpfile old "$folder/progress.json" \
-  '. as $now | all("solved", "found", "hints", "receipts"; ($old[0][.] // []) - ($now[.] // []) == [])' "$lab/progress.json" >out ||
+json_holds "$lab/progress.json" '. as $now | all("solved", "found", "hints", "receipts"; ($old[0][.] // []) - ($now[.] // []) == [])' \
+  --slurpfile old "$folder/progress.json" ||
   fail "$lab has lost progress: $(cat "$lab/progress.json")"
 exits 0 "$SIMULATE" lab grade "$lab" --allow-programs --json marks.json
-jq -e --slurpfile old "$release/stored.json" --arg lab "stored/labs/$lab" \
-  '$old[0][$lab].graded - [.. | objects | select(.solved? == true) | .name] == []' marks.json >out ||
+json_holds marks.json '$old[0][$lab].graded - [.. | objects | select(.solved? == true) | .name] == []' \
+  --slurpfile old "$release/stored.json" --arg lab "stored/labs/$lab" ||
   fail "$lab has lost points: $(cat marks.json)"

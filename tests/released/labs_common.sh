@@ -33,6 +33,7 @@ judged() {
     "lab.json \(.stages[] | select(.optional) | judging | tojson)",
     "lab.json \(.languages[]? | tojson)",
     "skeleton \(select(.kind == "build") | .edit[]?, (.languages[]? | "\(.name)/\(.edit[])"))"' "$1/lab.json" >"$parts"
+  file_has "$parts" '^edition '
   # A student's program replaces its skeleton.
   skeletons=$(sed -n 's/^skeleton //p' "$parts")
   (cd "$1" && find . -name editions -prune -o -name __pycache__ -prune -o -type f -print | cut -c 3- |

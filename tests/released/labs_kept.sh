@@ -22,7 +22,7 @@ changed() {
   copy=$(mktemp -d copy.XXXXXX)
   cp -R "40c3eba1/labs/$1" "$copy"
   sed -i "$3" "$copy/$1/$2"
-  if cmp -s "$copy/$1/$2" "40c3eba1/labs/$1/$2"; then echo unchanged; fi
+  other_bytes "$copy/$1/$2" "40c3eba1/labs/$1/$2" || echo unchanged
   edition_of 40c3eba1 "$1" "$copy"
 }
 [ -z "$(changed the-tail lab.json 's/"at_most": 30/"at_most": 29/')" ] || fail "a stricter goal is not noticed"

@@ -80,11 +80,11 @@ keeps_points() { # RELEASE LAB LANGUAGE
     *) stated='' ;;
   esac
   exits 0 "$SIMULATE" lab grade whole --allow-programs --json marks.json ${stated:+--lab "$2" --edition "$stated"}
-  jq -e '.[0] | .points == .of' marks.json >/dev/null || fail "$*: it has lost points: $(cat out)"
+  json_holds marks.json '.[0] | .points == .of' || fail "$*: it has lost points: $(cat out)"
   [ -z "$stated" ] || return 0
   cp least/progress.json before.json
   (cd least && exits 0 "$SIMULATE" lab check)
-  jq -e --slurpfile before before.json '$before[0].solved - .solved == []' least/progress.json >/dev/null ||
+  json_holds least/progress.json '$before[0].solved - .solved == []' --slurpfile before before.json ||
     fail "$*: it has lost a stage: $(cat least/progress.json)"
 }
 

@@ -22,7 +22,7 @@ while read -r digest fragment; do
   while read -r setting; do set -- "$@" --set "$setting"; done <sets
   "$SIMULATE" run "$@" --bundle run.json </dev/null >out 2>err || [ $? -eq 1 ] || fail "$fragment does not run: $(cat err)"
   digest=$(awk -v old="$digest" '$1 == old { old = $2 } END { print old }' "$release/../corrected-links.tsv")
-  [ "$(jq -r .digest run.json)" = "$digest" ] || fail "$fragment gives the run $(jq -r .digest run.json), and not $digest"
+  same_text "$(jq -r .digest run.json)" "$digest" || fail "$fragment gives the run $(jq -r .digest run.json), and not $digest"
 
   # A fork is the member `decisions` of a bundle. It must open; its digest is not listed.
   jq -r '.forks[]' link.json >forks

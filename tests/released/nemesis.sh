@@ -31,5 +31,5 @@ done <released >today
 if [ "${1:-}" = --print ]; then exec cat today; fi
 diff released today || fail "the default nemesis has changed (>). A new mix needs a new name"
 
-[ "$(expansion "$release/inputs/default-nemesis.json")" = "$(jq -c '.scenario | {nemesis, swarm}' "$release/bundles/default-nemesis.json")" ] ||
+same_text "$(expansion "$release/inputs/default-nemesis.json")" "$(jq -c '.scenario | {nemesis, swarm}' "$release/bundles/default-nemesis.json")" ||
   fail "the default nemesis of Raft is not that of the release's bundle"

@@ -55,7 +55,7 @@ writes_as() {
   shift
   exits 0 "$SIMULATE" test --dry-run --json "$@"
   written=$(last | jq -r .scenario)
-  [ "$(jq -S '{nemesis, duration, quiet, within, clients, stored_packets}' "$written")" = "$released_plan" ] || fail "test $* writes: $(cat "$written")"
+  same_text "$(jq -S '{nemesis, duration, quiet, within, clients, stored_packets}' "$written")" "$released_plan" || fail "test $* writes: $(cat "$written")"
 }
 writes_as as-0.3.0.json --defaults 0.3.0
 writes_as "$released/40c3eba1/inputs/real-scenario.json" "$released/40c3eba1/inputs/real-compose.yaml" --defaults 0.3
@@ -75,13 +75,12 @@ services:
 END
 exits 0 "$SIMULATE" test --defaults 0.3 --seeds 1 --out former
 says out 'probes no port'
-jq -e '.clients == null and any(.nemesis.mix[]; .partition) and all(.systems[].config; .assertions == false and .date // .retry == null)' \
-  former/scenario.json >/dev/null || fail "these are not the defaults of 0.3.0: $(cat former/scenario.json)"
+json_holds former/scenario.json '.clients == null and any(.nemesis.mix[]; .partition) and all(.systems[].config; .assertions == false and .date // .retry == null)' || fail "these are not the defaults of 0.3.0: $(cat former/scenario.json)"
 if available pg_ctlcluster; then
   echo 'services: {db: {image: postgres, environment: {POSTGRES_PASSWORD: x}}}' >compose.yaml
   exits 0 "$SIMULATE" test --dry-run --out reusing
   exits 0 "$SIMULATE" test --dry-run --out fresh --defaults 0.3
-  grep -q '"reuse"' reusing/scenario.json && ! grep -q '"reuse"' fresh/scenario.json || fail "only 0.4 reuses a disk"
+  grep -q '"reuse"' reusing/scenario.json && no_match '"reuse"' fresh/scenario.json || fail "only 0.4 reuses a disk"
 fi
 exits 2 "$SIMULATE" test --defaults 0.2
 says err '0.3.*0.4'

@@ -13,6 +13,7 @@ ln -s "$release" stored
 for bundle in stored/bundles/*.json; do
   status=0
   "$SIMULATE" replay "$bundle" --json >report.json 2>err || status=$?
+  file_is "$bundle" .digest
   if [ "$(jq -r .digest report.json)" = "$(jq -r .digest "$bundle")" ]; then
     violated=$(jq -r '[.claims[] | select(.status == "violated") | .name][0] // ""' report.json)
     [ "$violated" = "$(jq -r '.claim // ""' "$bundle")" ] || fail "$bundle: the violated claim is \"$violated\""
@@ -43,16 +44,16 @@ holding=''
 for bundle in $holding; do
   exits 0 "$SIMULATE" export "$bundle" --stored --to jsonl
   [ "$(wc -l <out)" -ge "$(jq ".[\"$bundle\"].lines" stored/stored-runs.json)" ] || fail "$bundle: $(wc -l <out) lines"
-  jq -r .run.trace "$bundle" | base64 -d | zstd -dc | cmp -s - out || fail "$bundle: export has changed the stored run"
+  jq -r .run.trace "$bundle" | base64 -d | zstd -dc | same_bytes - out || fail "$bundle: export has changed the stored run"
   mv out run.jsonl
   exits 0 "$SIMULATE" export "$bundle" --stored --to csv --most 0
   [ "$(wc -l <out)" -ge "$(jq ".[\"$bundle\"].rows" stored/stored-runs.json)" ] || fail "$bundle: $(wc -l <out) lines of CSV"
   mv out run.csv
   exits 0 "$SIMULATE" export run.jsonl --to csv --most 0
-  cmp -s out run.csv || fail "$bundle: its run is another one as a trace"
+  same_bytes out run.csv || fail "$bundle: its run is another one as a trace"
   case $bundle in stored/program-bundles/*)
     exits 0 "$SIMULATE" export "$bundle" --to csv --most 0
-    cmp -s out run.csv || fail "$bundle: without --stored, export does not show the stored run"
+    same_bytes out run.csv || fail "$bundle: without --stored, export does not show the stored run"
     ;;
   esac
 done
@@ -69,5 +70,5 @@ done
 for history in stored/histories/*; do
   if same_file "${history#stored/}" && same_entry stored.json "$history"; then continue; fi
   found=$("$SIMULATE" check "$history" --json | jq -c '{verdict, model, consistency, operations}')
-  [ "$found" = "$(jq -c ".[\"$history\"] | {verdict, model, consistency, operations}" stored/stored.json)" ] || fail "$history: $found"
+  same_text "$found" "$(jq -c ".[\"$history\"] | {verdict, model, consistency, operations}" stored/stored.json)" || fail "$history: $found"
 done

@@ -21,7 +21,7 @@ draws() {
 
 for bundle in stored/*bundles/*.json; do
   draws "$bundle"
-  if jq -e 'has("run")' "$bundle" >out; then draws "$bundle" --stored; fi
+  if json_holds "$bundle" 'has("run")'; then draws "$bundle" --stored; fi
 done
 for trace in stored/traces/*; do
   draws "$trace"

@@ -20,8 +20,10 @@ captured() {
 
 # packets FILTER FIELD: that field of each packet that passes the filter.
 packets() {
-  tshark -r s.pcapng -N n -o tcp.check_checksum:TRUE -o ip.check_checksum:TRUE -d tcp.port==50051,http2 -Y "$1" -T fields -e "$2" 2>err ||
-    fail "tshark cannot read it: $(cat err)"
+  # Through a file, because tshark fails if `head` or `grep -q` closes its pipe.
+  tshark -r s.pcapng -N n -o tcp.check_checksum:TRUE -o ip.check_checksum:TRUE -d tcp.port==50051,http2 -Y "$1" -T fields -e "$2" \
+    >fields 2>err || fail "tshark cannot read it: $(cat err)"
+  cat fields
 }
 
 # has FILTER FIELD TEXT
@@ -55,7 +57,7 @@ http() {
   says err 'lacks the bytes of its packets'
   exits 0 "$SIMULATE" run s.json --allow /bin/sh --set stored_packets=bytes --bundle whole.json
   exits 0 "$SIMULATE" export whole.json --stored --to pcap --out whole.pcapng
-  cmp s.pcapng whole.pcapng || fail "the stored run has other packets"
+  same_bytes s.pcapng whole.pcapng || fail "the stored run has other packets"
   exits 2 "$SIMULATE" export "$FAULTLINE_SOURCE_DIR/scenarios/synod/agree.json" --to pcap --out none.pcapng
   says err 'no real servers'
 }

@@ -26,7 +26,7 @@ probed() {
   ran 0
 }
 
-logged() { grep -q -e "$1" log || fail "\"$1\" is not in the log: $(tail -n 20 log)"; }
+logged() { file_has log "$1"; }
 
 # needs_modules MODULE...: of the Python that nodes find.
 needs_modules() {

@@ -22,8 +22,6 @@ prepare() { # FOLDER
   esac
 }
 
-digest() { sed -n 's/^run  *digest \([0-9a-f]*\).*/\1/p' "$1"; }
-
 for folder; do
   prepare "$folder"
   for scenario in "$folder"/*.json; do
@@ -33,7 +31,7 @@ for folder; do
       "$SIMULATE" run "$scenario" --allow /bin/sh --seed "$seed" >again 2>&1 &
       "$SIMULATE" run "$scenario" --allow /bin/sh --seed "$seed" >out 2>&1 || true
       wait
-      [ -n "$(digest out)" ] && [ "$(digest out)" = "$(digest again)" ] || fail "$scenario, seed $seed: two runs differ: $(cat out again)"
+      same_text "$(digest_in out)" "$(digest_in again)" || fail "$scenario, seed $seed: two runs differ: $(cat out again)"
       if [ -n "$expected" ] && grep -q -F "verdict    $expected" out; then shown=$((shown + 1)); fi
       [ -n "$expected" ] || grep -q '^verdict    every claim holds' out || fail "$scenario, seed $seed: $(cat out)"
     done

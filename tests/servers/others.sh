@@ -32,8 +32,6 @@ scenario_of() (
      faults: [{at: "\($start)s", for: "1s", kill: "n1"}]}'
 )
 
-digest() { sed -n 's/^run  *digest \([0-9a-f]*\).*/\1/p' "$1"; }
-
 failed=0
 for name; do
   scenario_of "$name" >"$name.json" || { echo "$name: a program is missing" && missing=yes && continue; }
@@ -42,7 +40,7 @@ for name; do
   wait
   if ! grep -q '^verdict    every claim holds' out; then
     echo "$name fails: $(cat out)" && failed=$((failed + 1))
-  elif [ "$(digest out)" != "$(digest again)" ]; then
+  elif other_text "$(digest_in out)" "$(digest_in again)"; then
     echo "$name does not repeat: $(cat out again)" && failed=$((failed + 1))
   else
     echo "$name: $(sed -n 's/^ *\([0-9.]* virtual seconds in .*\)/\1/p' out)"

@@ -58,7 +58,7 @@ case $1 in
     echo 'SECRET=too many' >secret.env
     echo 'services: {tests: {env_file: secret.env}}' >compose.override.yaml
     exits 1 "$SIMULATE" test --run tests=./suite --exit-code-from tests --no-nemesis --seeds 1 --jobs 1 --junit junit.xml
-    ! grep 'too many' junit.xml || fail "a secret is in the JUnit file"
+    no_match 'too many' junit.xml || fail "a secret is in the JUnit file"
     ;;
   go-test)
     needs go

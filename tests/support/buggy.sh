@@ -10,5 +10,3 @@ swept() {
   shift
   exits "$code" "$SIMULATE" sweep two.json --load ./buggy.so "$@"
 }
-
-# is FILTER: holds for the JSON that the last command has printed.

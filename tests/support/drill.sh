@@ -1,8 +1,6 @@
 # shellcheck shell=sh
 # What the tests of `drill` share. Read it with `.`, after script.sh. Each function reads the report in ./out.
 
-is() { jq -e "$1" out >/dev/null || fail "not $1 in: $(jq -c '.findings | map({rule, level, trial, field, rests_on, fix: .fix.text})' out)"; }
-
 # drills CODE FILE OPTION...
 drills() {
   code=$1

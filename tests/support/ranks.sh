@@ -47,5 +47,5 @@ refused() {
   shift
   exits 2 ranks "$@"
   says err "rank 1 on .* $pattern"
-  ! grep -q -E 'verdict|result|valid' "$scratch/out" || fail "$*: a verdict in spite of the refusal"
+  no_match --or-empty -E 'verdict|result|valid' "$scratch/out" || fail "$*: a verdict in spite of the refusal"
 }
