@@ -1,4 +1,4 @@
-# The compiler and the libraries from conda-forge, for a machine that lacks them and for the portable package.
+# The compiler and the libraries from conda-forge, for a machine that lacks them and for the packages.
 # `./faultline` makes this environment in build/conda when it needs it.
 name: faultline
 channels:
@@ -23,12 +23,14 @@ dependencies:
   - expat
   - yaml
   - libarchive=*=lgpl*  # the other build links a library under the GPL
-  - openssl=3
+  - openssl=3  # libarchive and Node.js have no build for version 4
   # The viewer.
   - imgui=1.92
   - glfw=3
   - libgl-devel
   - libpng
-  # The tests and the package.
+  # The site and the playground.
+  - nodejs=26
+  # The tests and the packages.
   - jq
   - patchelf

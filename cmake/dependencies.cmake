@@ -69,6 +69,10 @@ endif()
 
 # ---- What `simulate run`, or several tools, need.
 faultline_package(fmt 9 "libfmt-dev, fmt-devel")
+# fmt before version 11 checks format strings in a way that clang 22 refuses. g++ still checks them.
+if(fmt_FOUND AND fmt_VERSION VERSION_LESS 11 AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  target_compile_definitions(fmt::fmt INTERFACE FMT_CONSTEVAL=)
+endif()
 faultline_package(CLI11 2 "libcli11-dev, cli11-devel")
 faultline_package(zstd 1.4 "libzstd-dev, libzstd-devel")
 set(zstd zstd::libzstd_shared)

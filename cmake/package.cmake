@@ -23,10 +23,18 @@ install(FILES ${manual}/copyright ${manual}/changelog.gz DESTINATION share/doc/f
 file(CONFIGURE OUTPUT ${manual}/overrides CONTENT [=[
 # It is process 1 in users' container images, which need not have a C library.
 faultline: statically-linked-binary [usr/lib/faultline/faultline-init]
+# The package brings its libraries along, so that it runs on every distribution.
+faultline: embedded-library
 ]=])
 install(FILES ${manual}/overrides DESTINATION share/lintian/overrides RENAME faultline COMPONENT engine)
 
+# Only a portable build has packages: ./faultline package.
+if(NOT FAULTLINE_BUNDLE)
+  return()
+endif()
 set(CPACK_GENERATOR DEB TGZ)
+set(CPACK_PRE_BUILD_SCRIPTS ${PROJECT_SOURCE_DIR}/cmake/bundle.cmake)
+set(CPACK_FAULTLINE_ENVIRONMENT ${CMAKE_PREFIX_PATH})
 set(CPACK_STRIP_FILES ON)  # modules are bound by their dynamic symbols, and the stamp is data
 set(CPACK_PACKAGE_DESCRIPTION "Runs a whole cluster in one thread from one seed, injects faults, and checks
 linearizability, convergence and the promises of each protocol.")
@@ -35,22 +43,11 @@ set(CPACK_RESOURCE_FILE_LICENSE ${PROJECT_SOURCE_DIR}/LICENSE)
 set(CPACK_INSTALL_CMAKE_PROJECTS ${PROJECT_BINARY_DIR} faultline ALL /)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION devel)
-set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
-# These are opened at run time, so shlibdeps does not see them.
-set(CPACK_DEBIAN_PACKAGE_DEPENDS libyaml-0-2)
-if(FAULTLINE_HAS_CAPSTONE)
-  file(STRINGS ${FAULTLINE_CAPSTONE_HEADERS}/capstone/capstone.h major REGEX "^#define CS_API_MAJOR ")
-  string(REGEX MATCH "[0-9]+" major "${major}")
-  string(APPEND CPACK_DEBIAN_PACKAGE_DEPENDS ", libcapstone${major}")
-endif()
-# For labs, and for programs with their own protocols, whose `view` links the viewer's libraries.
-set(CPACK_DEBIAN_PACKAGE_RECOMMENDS
-    "g++, cmake, make, ninja-build, libfmt-dev, nlohmann-json3-dev, libcli11-dev, libzstd-dev, fonts-dejavu-core, \
-pkg-config, libimgui-dev, libglfw3-dev, libgl-dev, libstb-dev")
+# The .deb can be made without dpkg, which would name the processor.
+string(REPLACE x86_64 amd64 architecture ${CMAKE_SYSTEM_PROCESSOR})
+string(REPLACE aarch64 arm64 CPACK_DEBIAN_PACKAGE_ARCHITECTURE ${architecture})
+set(CPACK_DEBIAN_PACKAGE_DEPENDS "libc6 (>= 2.28)")
+# For the viewer's window; and for labs and programs with their own protocols.
+set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "libgl1, fonts-dejavu-core, g++ (>= 4:16), cmake (>= 4.4), make, ninja-build")
 set(CPACK_DEBIAN_PACKAGE_SUGGESTS "openmpi-bin, python3, nodejs")
-if(FAULTLINE_BUNDLE)
-  set(CPACK_GENERATOR TGZ)
-  set(CPACK_PRE_BUILD_SCRIPTS ${PROJECT_SOURCE_DIR}/cmake/bundle.cmake)
-  set(CPACK_FAULTLINE_ENVIRONMENT ${CMAKE_PREFIX_PATH})
-endif()
 include(CPack)

@@ -1,10 +1,9 @@
 # shellcheck shell=sh disable=SC2154 # ./faultline sets the variables
 # A part of ./faultline: finds a compiler and the libraries, and configures the build with them. It takes the first that works:
-#   1. what this machine has, whoever installed it
-#   2. Debian's packages, for root
-#   3. environment.yml, in build/conda
+#   1. this machine's g++ and CMake, if they are new enough, with its libraries. Root gets missing libraries from Debian's packages
+#   2. environment.yml, in build/conda
 
-needed_packages='g++ cmake ninja-build catch2 libfmt-dev nlohmann-json3-dev libcli11-dev libzstd-dev libdw-dev libseccomp-dev zlib1g-dev'
+needed_packages='ninja-build catch2 libfmt-dev nlohmann-json3-dev libcli11-dev libzstd-dev libdw-dev libseccomp-dev zlib1g-dev'
 # Without one of these the build is slower, or one tool says what it lacks.
 optional_packages='libyaml-dev libprotozero-dev libarchive-dev libssl-dev libexpat1-dev libcapstone-dev
   ccache pkg-config libimgui-dev libglfw3-dev libgl-dev libpng-dev libstb-dev fonts-dejavu-core'
@@ -17,6 +16,7 @@ esac
 environment=$root/build/conda
 # In a shell that is set up for them, these are functions, and the variables name the programs.
 conda=$(command -v micromamba || command -v "${MAMBA_EXE:-mamba}" || command -v "${CONDA_EXE:-conda}" || true)
+ask_for_conda='put micromamba or conda into PATH, and ./faultline gets all from conda-forge (docs/start/install.md)'
 options='' # for CMake
 
 # use_build PRESET FOLDER
@@ -25,6 +25,23 @@ use_build() {
   build=$root/build/$2
   # shellcheck disable=SC2034 # ./faultline reads it
   simulate=$build/bin/simulate
+}
+
+# ---- The tools
+
+# too_old PROGRAM VERSION: prints what is there and what is needed, unless the program is there in this version or a later one.
+too_old() {
+  found=$("$1" --version 2>/dev/null | head -n 1 | sed 's/([^)]*)//g' | grep -o -E '[0-9]+(\.[0-9]+)+' | head -n 1)
+  printf '%s\n' "$2" "${found:-0}" | sort -C -V || echo "$1 $2 (found ${found:-none})"
+}
+
+uses_clang() { case $preset in clang | asan | tsan) true ;; *) false ;; esac; }
+
+lacking_tools() {
+  {
+    if uses_clang; then too_old clang++-22 22; else too_old g++ 16; fi
+    too_old cmake 4.4
+  } | paste -s -d ';' | sed 's/;/; /g'
 }
 
 # ---- Debian's packages
@@ -82,10 +99,10 @@ install_optional_packages() {
   missing $optional_packages >"$tried"
 }
 
-# Installs, and configures nothing if that is possible: the Dockerfile has no sources yet.
+# Root only installs, and so leaves no build behind that others cannot write.
 install_deps() {
   mkdir -p "$logs"
-  if can_install && [ "$toolchain" != conda ]; then
+  if can_install && [ "$toolchain" != conda ] && [ -z "$(lacking_tools)" ]; then
     # shellcheck disable=SC2086
     install_packages $needed_packages
     install_optional_packages
@@ -100,12 +117,13 @@ make_environment() {
   wanted=$root/environment.yml
   if cmp -s "$wanted" "$environment/environment.yml"; then return 0; fi
   [ -n "$conda" ] || die "conda-forge's toolchain needs micromamba or conda in PATH"
-  [ "$(uname -m)" = x86_64 ] || die "environment.yml is for x86-64; install what docs/start/install.md lists"
   rm -rf "$environment"
   # An account without a home of its own has no other place for the downloads.
   [ -w "${HOME:-}" ] || export HOME="$root/build/home"
-  mkdir -p "$HOME"
-  step "make the environment build/conda" "$conda" env create --yes --prefix "$environment" --file "$wanted"
+  mkdir -p "$HOME" "$root/build"
+  # The package of the C library is named after its processor.
+  sed "s/sysroot_linux-64/sysroot_linux-$(uname -m | sed 's/x86_64/64/')/" "$wanted" >"$root/build/environment.yml"
+  step "make the environment build/conda" "$conda" env create --yes --prefix "$environment" --file "$root/build/environment.yml"
   cp "$wanted" "$environment/environment.yml"
 }
 
@@ -120,24 +138,27 @@ advise_on_path() {
   if uses_environment; then say "labs and your own programs need its compiler: export PATH=\"$environment/bin:\$PATH\""; fi
 }
 
-# ---- CMake
-
-# Not if another generator made it, or it was made for another place (a copied checkout), or without a preset's flags.
-configured() {
-  [ -f "$build/build.ninja" ] && grep -q -x -F "CMAKE_HOME_DIRECTORY:INTERNAL=$root" "$build/CMakeCache.txt" 2>/dev/null &&
-    grep -q '^FAULTLINE_QUICK:BOOL=ON$' "$build/CMakeCache.txt"
+# Only the site and the playground need Node.js, so no other command waits for it.
+find_node() {
+  lacks=$(too_old node 26)
+  [ -n "$lacks" ] || return 0
+  say "this machine lacks: $lacks"
+  { [ "$toolchain" != system ] && [ -n "$conda" ]; } || die "install it, or $ask_for_conda"
+  enter_environment
 }
 
-# Returns 1 if a tool or a library is missing, and $lacks says which. Any other failure ends the script.
+# ---- CMake
+
+# Not if another generator made it, or it was made for another place (a copied checkout), without a preset's flags, or with older tools.
+configured() {
+  [ -f "$build/build.ninja" ] && grep -q -x -F "CMAKE_HOME_DIRECTORY:INTERNAL=$root" "$build/CMakeCache.txt" 2>/dev/null &&
+    grep -q '^FAULTLINE_QUICK:BOOL=ON$' "$build/CMakeCache.txt" && grep -q '^FAULTLINE_COMPILER_FITS:' "$build/CMakeCache.txt"
+}
+
+# Returns 1 if Ninja or a library is missing, and $lacks says which. Any other failure ends the script.
 configure_with_system() {
-  case $preset in clang | asan* | tsan) compiler=clang++ ;; *) compiler=g++ ;; esac
-  lacks=''
-  for program in "$compiler" cmake ninja; do command -v "$program" >/dev/null || lacks="${lacks:+$lacks, }$program"; done
-  [ -z "$lacks" ] || return 1
-  if ! printf '3.25\n%s\n' "$(cmake --version | sed -n 's/^cmake version //p')" | sort -C -V; then
-    lacks='CMake 3.25 or newer'
-    return 1
-  fi
+  lacks=ninja
+  command -v ninja >/dev/null || return 1
   install_optional_packages
   rm -rf "$build"
   if logged configure "$logs/configure.log" cmake -S "$root" -B "$build" --preset "$preset"; then return 0; fi
@@ -157,7 +178,7 @@ configure_with_apt() {
 
 # The system's libraries are not for this compiler. The exception is MPI, which has to be that of the system's mpirun.
 configure_with_conda() {
-  case $preset in clang | asan* | tsan) die "the preset $preset needs clang++, which environment.yml does not have" ;; esac
+  ! uses_clang || die "the preset $preset needs clang++-22, which environment.yml does not have"
   enter_environment
   # conda-forge's compiler cannot read /usr/include, but protozero has only headers.
   [ ! -d /usr/include/protozero ] || cp -R /usr/include/protozero "$environment/include/"
@@ -179,12 +200,15 @@ configure() {
     return 0
   fi
   if [ "$toolchain" != conda ]; then
-    if configure_with_system || configure_with_apt; then return 0; fi
-    say "this machine lacks: $lacks"
-    if [ "$toolchain" = system ] || [ -z "$conda" ]; then
-      ! command -v apt-get >/dev/null || say "as root: apt-get install $needed_packages"
-      die "without root: put micromamba or conda into PATH, and ./faultline gets all from conda-forge (docs/start/install.md)"
+    lacks=$(lacking_tools)
+    remedy='install that'
+    if [ -z "$lacks" ]; then
+      if configure_with_system || configure_with_apt; then return 0; fi
+      ! command -v apt-get >/dev/null || remedy="run as root: apt-get install $needed_packages"
     fi
+    say "this machine lacks: $lacks"
+    [ "$toolchain" != system ] || die "$remedy; or unset FAULTLINE_TOOLCHAIN, which rules conda-forge out"
+    [ -n "$conda" ] || die "$remedy; or $ask_for_conda"
   fi
   configure_with_conda
 }

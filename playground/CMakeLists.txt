@@ -2,7 +2,7 @@
 #   faultline.js, faultline.wasm    the engine, the host's files and reports, and the viewer
 #   modules/tool_commands.wasm      run, sweep, shrink, check and lab
 #   modules/NAME.wasm               a folder of protocols/
-cmake_minimum_required(VERSION 3.25...4.4)
+cmake_minimum_required(VERSION 4.4)
 project(playground LANGUAGES C CXX)
 set(FAULTLINE_SOURCES "" CACHE PATH "The folder with the sources of imgui and libzstd")
 set(FAULTLINE_HEADERS "" CACHE PATH "The folder with the headers of fmt, and none of this machine's C library")

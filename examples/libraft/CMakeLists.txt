@@ -1,5 +1,5 @@
 # Debian's libraft (libraft-dev 0.15) as a module for `simulate --load`, with sweeps as its tests. See docs/guides/own-library.md.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(libraft_simulation LANGUAGES CXX)
 
 find_package(faultline REQUIRED COMPONENTS engine)

@@ -1,7 +1,7 @@
 // A broadcast node that sends all that it knows to a random other node, five times a second. It needs no library: the lines that it
 // gets have no white space.
 //
-//   g++ -std=c++20 -pthread broadcast.cpp -o node
+//   g++ -std=c++23 -pthread broadcast.cpp -o node
 #include <chrono>
 #include <iostream>
 #include <mutex>

@@ -21,7 +21,7 @@ requirements:
   build:
     - ${{ compiler("cxx") }}
     - ${{ stdlib("c") }}
-    - cmake
+    - cmake >=4.4
     - ninja
   host:
     - cli11

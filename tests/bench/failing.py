@@ -42,7 +42,7 @@ def module_for(simulate: Path, source: Path) -> Path:
     prefix = simulate.parents[1]
     module = WORK / f"{source.stem}{str(prefix).replace('/', '-')}.so"
     folders = [prefix / "include/faultline", prefix / "include", prefix.parent.parent]
-    run("g++", "-std=c++20", "-O1", "-shared", "-fPIC", *(f"-I{folder}" for folder in folders), source, "-o", module)
+    run("g++", "-std=c++23", "-O1", "-shared", "-fPIC", *(f"-I{folder}" for folder in folders), source, "-o", module)
     return module
 
 

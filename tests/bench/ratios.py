@@ -83,7 +83,7 @@ class Ratios:
         nodes = 15
         models = ROOT / "examples/liveness"
         includes = [f"-I{ROOT}", f"-I{self.programs.parent / 'include'}"]
-        run("c++", "-std=c++20", "-O2", "-shared", "-fPIC", *includes, models / "models.cpp", "-o", "models.so")
+        run("c++", "-std=c++23", "-O2", "-shared", "-fPIC", *includes, models / "models.cpp", "-o", "models.so")
         run("spin", f"-DN={nodes}", "-DWRONG=0", "-a", models / "ring.pml")
         run("cc", "-O2", "-w", "-DNFAIR=5", "-DNOREDUCE", "-DNOBOUNDCHECK", "-o", "pan", "pan.c")
         ring = {"name": "ring", "systems": [{"protocol": "ring", "nodes": nodes}], "duration": "1s"}

@@ -4,7 +4,7 @@ set -eu
 # shellcheck source=tests/support/script.sh
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 cxx=$1
-compiles() { exits 0 "$cxx" -std=c++20 -fsyntax-only -Werror -I "$FAULTLINE_SOURCE_DIR" -I "$FAULTLINE_BUILD_DIR/include" "$1"; }
+compiles() { exits 0 "$cxx" -std=c++23 -fsyntax-only -Werror -I "$FAULTLINE_SOURCE_DIR" -I "$FAULTLINE_BUILD_DIR/include" "$1"; }
 
 cd "$FAULTLINE_SOURCE_DIR"
 for header in protocols/parts/*/*.hpp protocols/eventual/crdt/any.hpp protocols/eventual/crdt/types/*.hpp; do
@@ -46,5 +46,5 @@ compiles own_macro.cpp
 # A header of bugs has the macros that plant them.
 for part in balancing detector resilience; do
   printf '#include "protocols/parts/%s/bugs.hpp"\n#if !defined(BUG) || !defined(UNLESS_BUG)\n#error\n#endif\n' $part >planted.cpp
-  exits 0 "$cxx" -std=c++20 -E -I "$FAULTLINE_SOURCE_DIR" -I "$FAULTLINE_BUILD_DIR/include" planted.cpp -o planted.ii
+  exits 0 "$cxx" -std=c++23 -E -I "$FAULTLINE_SOURCE_DIR" -I "$FAULTLINE_BUILD_DIR/include" planted.cpp -o planted.ii
 done

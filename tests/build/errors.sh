@@ -10,7 +10,7 @@ trap 'rm -rf "$scratch"' EXIT
 # The header that every protocol includes is read once.
 cxx=$1
 echo '#include "sim/check/spec.hpp"' >"$scratch/spec.hpp"
-"$cxx" -std=c++20 -x c++-header -I"$FAULTLINE_SOURCE_DIR" "$scratch/spec.hpp" -o "$scratch/spec.hpp.gch"
+"$cxx" -std=c++23 -x c++-header -I"$FAULTLINE_SOURCE_DIR" "$scratch/spec.hpp" -o "$scratch/spec.hpp.gch"
 
 # compiled SED: compiles the protocol below with that change; the first error is in $scratch/error.
 compiled() {
@@ -40,7 +40,7 @@ sim::check::Spec<Member> spec() {
   return spec;
 }
 END
-  "$cxx" -std=c++20 -fsyntax-only -I"$FAULTLINE_SOURCE_DIR" -include "$scratch/spec.hpp" "$scratch/own.cpp" 2>"$scratch/said" && return 0
+  "$cxx" -std=c++23 -fsyntax-only -I"$FAULTLINE_SOURCE_DIR" -include "$scratch/spec.hpp" "$scratch/own.cpp" 2>"$scratch/said" && return 0
   grep 'error:' "$scratch/said" | head -n 1 >"$scratch/error"
   return 1
 }

@@ -11,8 +11,8 @@ flags() { grep '"command"' "$1/compile_commands.json" | awk '{ for (i = 1; i <= 
 exits 0 "$1" -S "$FAULTLINE_SOURCE_DIR" -B plain -G Ninja -DCMAKE_CXX_COMPILER="$2" -DCMAKE_BUILD_TYPE=Release \
   -DCMAKE_CXX_FLAGS_RELEASE='-Os -g' -DBUILD_TESTING=OFF -DCMAKE_DISABLE_FIND_PACKAGE_Catch2=ON
 [ "$(flags plain)" = '-Os -g ' ] || fail "a packager asks for -Os -g, and gets: $(flags plain)"
-! grep '"file": ".*_test[.]cpp' plain/compile_commands.json || fail "BUILD_TESTING is off, and these are built"
+no_match '"file": ".*_test[.]cpp' plain/compile_commands.json || fail "BUILD_TESTING is off, and these are built"
 [ ! -e plain/CTestTestfile.cmake ] || fail "BUILD_TESTING is off, and there are tests"
 
-exits 0 "$1" -S "$FAULTLINE_SOURCE_DIR" -B quick --preset release -DCMAKE_CXX_COMPILER="$2" -DFAULTLINE_WERROR=OFF -DBUILD_TESTING=OFF
-[ "$(flags quick | xargs)" = '-O1 -O1 -O2 -O1 -O3' ] || fail "the preset has the flags: $(flags quick)"
+exits 0 "$1" -S "$FAULTLINE_SOURCE_DIR" -B quick --preset release -DCMAKE_CXX_COMPILER="$2" -DBUILD_TESTING=OFF
+[ "$(flags quick | xargs)" = '-O1 -O1 -Werror -O1 -Werror -O2 -O1 -Werror -O3' ] || fail "the preset has the flags: $(flags quick)"

@@ -1,5 +1,5 @@
 # A project of somebody else: its own protocol, simulated with every command of `simulate`.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(outside LANGUAGES CXX)
 
 find_package(faultline REQUIRED)

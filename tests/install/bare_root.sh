@@ -43,3 +43,10 @@ in_root() {
 install_in_root() { # PACKAGE...
   exits 0 in_root root "apt-get -q update && DEBIAN_FRONTEND=noninteractive apt-get -q -y install --no-install-recommends $*"
 }
+
+give_micromamba() {
+  needs micromamba
+  mkdir -p "$root/etc/ssl/certs"
+  cp "$(command -v micromamba)" "$root/usr/local/bin/"
+  cp /etc/ssl/certs/ca-certificates.crt "$root/etc/ssl/certs/"
+}

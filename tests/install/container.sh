@@ -5,7 +5,7 @@ set -eu
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 # shellcheck source=tests/install/bare_root.sh
 . "$FAULTLINE_SOURCE_DIR/tests/install/bare_root.sh"
-needs buildah git jq ccache node npm
+needs buildah git jq ccache micromamba
 cd "$scratch"
 
 export BUILDAH_ISOLATION=chroot # it needs no cgroups, so the test also runs in a virtual machine without them
@@ -15,16 +15,13 @@ trap 'buildah rm --all >/dev/null; umount "$scratch/store/overlay" 2>/dev/null |
 make_root bookworm
 base=$(buildah from scratch)
 exits 0 buildah add "$base" "$root" /
+exits 0 buildah add "$base" /usr/local/share/ca-certificates /usr/local/share/ca-certificates # those that this machine trusts
 exits 0 buildah commit --rm "$base" localhost/base
 
-# This machine's Node.js, laid out as in its official image.
-mkdir -p node/bin node/lib/node_modules
-cp "$(node -p process.execPath)" node/bin/
-cp -R "$(dirname "$(realpath "$(command -v npm)")")/.." node/lib/node_modules/npm
-ln -s ../lib/node_modules/npm/bin/npm-cli.js node/bin/npm
-node=$(buildah from scratch)
-exits 0 buildah add "$node" node /usr/local
-exits 0 buildah commit --rm "$node" localhost/node
+# This machine's micromamba, laid out as in its official image.
+mamba=$(buildah from scratch)
+exits 0 buildah add "$mamba" "$(command -v micromamba)" /bin/micromamba
+exits 0 buildah commit --rm "$mamba" localhost/mamba
 
 mkdir origin
 tar -C "$FAULTLINE_SOURCE_DIR" --exclude ./build --exclude ./.git -cf - . | tar -C origin -xf -
@@ -38,14 +35,13 @@ find windows -type f -exec chmod 755 {} + # as Docker for Windows shows them
 # This machine's cache saves compiling everything once more.
 cache=$(ccache --get-config cache_dir):/root/.cache/ccache
 builds() { # TARGET
-  exits 0 buildah build --layers --pull-never --build-arg BASE=localhost/base --build-arg NODE=localhost/node \
+  exits 0 buildah build --layers --pull-never --build-arg BASE=localhost/base --build-arg MICROMAMBA=localhost/mamba \
     --volume "$cache:O" --target "$1" --tag "localhost/$1" windows
 }
 builds user
 builds ci
 buildah images --format '{{.Name}} {{.Size}}' | grep localhost
-exits 0 buildah run "$(buildah from --pull-never localhost/ci)" npm version
-says out "$(node -p process.versions.node)"
+exits 0 buildah run "$(buildah from --pull-never localhost/ci)" sh -c 'clang-tidy-22 --version && micromamba --version'
 
 user=$(buildah from --pull-never localhost/user)
 runs() { exits "$1" buildah run --user nobody --workingdir /tmp "$user" sh -e -c "$2"; }

@@ -22,7 +22,7 @@ for jobs in 1 3; do
   exits 0 store sweep faults.json --seeds 1..9 --jobs "$jobs"
   grep digest "$scratch/out" >"digest.$jobs"
 done
-cmp digest.1 digest.3 || fail "the number of jobs changes a sweep"
+same_bytes digest.1 digest.3 || fail "the number of jobs changes a sweep"
 
 exits 1 store run faults.json --seed 2 --set systems.0.mutant=ack-before-sync --bundle bug.json
 exits 0 store replay bug.json --until 3s --show n1

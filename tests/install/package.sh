@@ -8,7 +8,9 @@ packages=$(cd "$1" && pwd)
 mkdir "$scratch/tar" "$scratch/empty"
 tar -xzf "$1"/faultline-*.tar.gz -C "$scratch/tar" --strip-components 1
 dpkg-deb -x "$1"/faultline_*.deb "$scratch/deb"
-dpkg-deb -f "$1"/faultline_*.deb Depends | grep -q libstdc++ || fail "the .deb does not say what it depends on"
+[ "$(dpkg-deb -f "$1"/faultline_*.deb Depends)" = 'libc6 (>= 2.28)' ] || fail "the .deb depends on more than the C library"
+diff -r -q --no-dereference "$scratch/tar" "$scratch/deb/usr" || fail "the two packages have different files"
+SIMULATE=$scratch/tar/bin/simulate sh "$FAULTLINE_SOURCE_DIR/tests/determinism/digests.sh" all
 cd "$scratch/empty"
 for prefix in "$scratch/tar" "$scratch/deb/usr"; do
   simulate=$prefix/bin/simulate
@@ -58,7 +60,7 @@ for root in "$scratch/tar" "$scratch/deb/usr"; do
 done
 
 # The stripped program loads a user's module.
-exits 0 g++ -std=c++20 -shared -fPIC -I "$prefix/include/faultline" "$prefix/share/faultline/examples/protocol/lock.cpp" -o lock.so
+exits 0 g++ -std=c++23 -shared -fPIC -I "$prefix/include/faultline" "$prefix/share/faultline/examples/protocol/lock.cpp" -o lock.so
 exits 1 "$simulate" run "$prefix/share/faultline/examples/protocol/lock.json" --load lock.so
 says out 'both hold the lock'
 
@@ -78,12 +80,12 @@ cd ask-twice
 exits 1 "$simulate" lab check
 [ -x build/lab ] || fail "the lab was not built: $(cat "$scratch/out")"
 
-# What Debian asks of a package. lintian needs three CPU minutes for this one, so it runs only in the full tier.
+# What Debian asks of a package.
 dpkg-deb -f "$packages"/faultline_*.deb Maintainer | grep -q '<.*@.*>$' || fail "the maintainer has no address"
 grep -q common-licenses/Apache-2.0 "$prefix/share/doc/faultline/copyright" || fail "copyright does not refer to Debian's copy of the licence"
 file "$simulate" "$prefix"/lib/faultline/*.so >"$scratch/binaries"
-if grep -v ', stripped$' "$scratch/binaries"; then fail "these are not stripped"; fi
-if [ "${FAULTLINE_CI:-}" = full ] && available lintian; then
+no_match -v ', stripped$' "$scratch/binaries" || fail "these are not stripped"
+if available lintian; then
   exits 0 lintian --allow-root --fail-on error "$packages"/faultline_*.deb
 fi
 finish

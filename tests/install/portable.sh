@@ -1,6 +1,6 @@
 #!/bin/sh
-# portable.sh ARCHIVE SUITE [python] [c++]: the .tar.gz works for an ordinary user of a bare Debian, without a library from it.
-# With `python` it goes on with that Debian's Python and Redis, and with `c++` with its compiler.
+# portable.sh PACKAGE SUITE [python] [c++]: the .tar.gz or the .deb works for an ordinary user of a bare Debian, without a library
+# from it. With `python` it goes on with that Debian's Python and Redis, and with `c++` with conda-forge's compiler.
 set -eu
 # shellcheck source=tests/support/script.sh
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
@@ -9,23 +9,33 @@ set -eu
 needs objdump
 
 make_root "$2"
-prefix="$root/opt/with space"
-mkdir "$prefix"
-ln -s "with space" "$root/opt/faultline"
-tar -xzf "$1" -C "$prefix" --strip-components 1
+case $1 in
+  *.deb)
+    cp "$1" "$root/opt/faultline.deb"
+    exits 0 in_root root 'dpkg --install /opt/faultline.deb'
+    prefix=$root/usr
+    ln -s ../usr "$root/opt/faultline"
+    ;;
+  *)
+    prefix="$root/opt/with space"
+    mkdir "$prefix"
+    ln -s "with space" "$root/opt/faultline"
+    tar -xzf "$1" -C "$prefix" --strip-components 1
+    ;;
+esac
 cp -R "$FAULTLINE_SOURCE_DIR/tests/released/6dc60fee" "$root/opt/stored"
 cp -R "$FAULTLINE_SOURCE_DIR/tests/labs" "$root/opt/solutions"
 files=/opt/faultline/share/faultline
 
 # user CODE LINE
-user() { exits "$1" in_root nobody "export PATH=/opt/faultline/bin:\$PATH XDG_CACHE_HOME=/work/cache; $2"; }
+user() { exits "$1" in_root nobody "export PATH=/opt/tools/bin:/opt/faultline/bin:\$PATH XDG_CACHE_HOME=/work/cache; $2"; }
 
 # No Debian with glibc 2.28 can be had any more, so the versions of the symbols have to show it.
-newest=$(find "$prefix/bin" "$prefix/lib/faultline" -type f \( -name '*.so*' -o -name simulate -o -name faultline-machine \) \
+newest=$(find "$prefix/bin/simulate" "$prefix/lib/faultline" -type f \( -name '*.so*' -o -name simulate -o -name faultline-machine \) \
   -exec objdump -T {} + | grep -o 'GLIBC_[0-9][0-9.]*' | sort -u -V | tail -n 1)
-printf '%s\nGLIBC_2.28\n' "$newest" | sort -C -V || fail "the package needs $newest"
+printf '%s\nGLIBC_2.28\n' "${newest:?no symbols}" | sort -C -V || fail "the package needs $newest"
 grep -q libstdcxx "$prefix/share/doc/faultline/bundled/packages.tsv" || fail "the bundled libraries are not listed"
-! grep -r -l -F "$FAULTLINE_SOURCE_DIR/build" "$prefix" || fail "these files name the folder of the build"
+no_match -r -l -F "$FAULTLINE_SOURCE_DIR/build" "$prefix/bin" "$prefix/lib" "$prefix/include" "$prefix/share" || fail "these files name the folder of the build"
 
 user 0 'simulate run raft/partition --seed 7'
 says out 'digest 202cff4315316a8f'
@@ -48,10 +58,11 @@ with_python() {
 }
 
 with_compiler() {
-  install_in_root g++ cmake ninja-build
+  give_micromamba
+  exits 0 in_root root 'micromamba create --yes --root-prefix /opt/mamba --prefix /opt/tools --channel conda-forge gxx=16 cmake=4.4 ninja'
   user 0 'simulate lab start ask-twice && cd ask-twice && cp /opt/solutions/ask-twice/bank.hpp . && simulate lab check'
   user 0 'cd ask-twice && build/lab view 2-twice.json --screenshot run.png'
-  user 1 "g++ -std=c++20 -shared -fPIC -I /opt/faultline/include/faultline $files/examples/protocol/lock.cpp -o lock.so
+  user 1 "g++ -std=c++23 -shared -fPIC -I /opt/faultline/include/faultline $files/examples/protocol/lock.cpp -o lock.so
           simulate run $files/examples/protocol/lock.json --load lock.so"
   says out 'both hold the lock'
   user 0 "simulate cc $files/examples/mpi/ring.c -o ring && simulate mpirun -n 4 ./ring"

@@ -1,5 +1,5 @@
 #!/bin/sh
-# The README's two commands work for `nobody`, in a bare Debian without a compiler, with nothing but micromamba.
+# The demo and a tutorial work for `nobody`, in a bare Debian without a compiler, with nothing but micromamba.
 set -eu
 # shellcheck source=tests/support/script.sh
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
@@ -8,25 +8,17 @@ set -eu
 needs micromamba
 
 make_root trixie
-mkdir -p "$root/work" "$root/etc/ssl/certs"
+mkdir -p "$root/work"
 tar -C "$FAULTLINE_SOURCE_DIR" --exclude ./build --exclude ./.git -cf - . | tar -C "$root/work" -xf -
 chown -R nobody "$root/work"
 exits 2 in_root nobody './faultline demo'
-says err 'lacks: g++, cmake, ninja.* micromamba'
+says err 'lacks: g++ 16 (found none); cmake 4.4 (found none).* micromamba'
 
-cp "$(command -v micromamba)" "$root/usr/local/bin/"
-cp /etc/ssl/certs/ca-certificates.crt "$root/etc/ssl/certs/"
-# A copy of this machine's cache saves compiling everything once more. `nobody` must not write the cache itself.
-shared=$scratch/ccache
-mkdir "$shared"
-if command -v ccache >/dev/null; then cp -R "$(ccache --get-config cache_dir)/." "$shared"; fi
-chown -R nobody "$shared"
-cache='export CCACHE_DIR=/shared CCACHE_MAXSIZE=0'
-
-exits 0 in_root nobody "$cache; ./faultline demo"
+give_micromamba
+exits 0 in_root nobody './faultline demo'
 says out 'digest 202cff4315316a8f'
-status=0
-in_root nobody "$cache; ./faultline test" >"$scratch/tests" 2>&1 || status=$?
-[ "$status" -eq 0 ] || fail "$(grep -v -i skipped "$scratch/tests" | tail -n 150)"
-# So many tests are skipped because this machine has no Python, no server and no data.
-echo "as nobody: $(tail -n 1 "$scratch/tests")"
+file_has "$root/work/build/logs/configure.log" "The viewer's window: ON"
+in_environment='export PATH=/work/build/conda/bin:$PATH'
+exits 0 in_root nobody "$in_environment; ctest --test-dir build/release --no-tests=error --output-on-failure -R '^page.docs/start/break-raft'"
+# The environment has Catch2 3, and Debian 12 has version 2.
+exits 0 in_root nobody "$in_environment; ninja -C build/release test_synod && ctest --test-dir build/release --no-tests=error -L test_synod"

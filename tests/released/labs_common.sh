@@ -18,7 +18,8 @@ labs_of() {
 }
 
 # judged FOLDER: the name of a file with all that decides the points in the lab of that folder, a line for each part, and a line for
-# its edition. A later version may have more lines, for a new language or an optional stage.
+# its edition. A later version may have more lines, for a new language or an optional stage. It may also compile by a later standard
+# of C++: labs_solutions.sh shows that the points stay.
 judged() {
   parts=$scratch/judged/$1/parts
   echo "$parts"
@@ -31,7 +32,7 @@ judged() {
     "lab.json \({kind, edit, may_change, continues} | tojson)",
     "lab.json \([.stages[] | select(.optional | not) | judging] | tojson)",
     "lab.json \(.stages[] | select(.optional) | judging | tojson)",
-    "lab.json \(.languages[]? | tojson)",
+    "lab.json \(.languages[]? | tojson | sub("-std=c[+][+][0-9]+"; "-std=c++"))",
     "skeleton \(select(.kind == "build") | .edit[]?, (.languages[]? | "\(.name)/\(.edit[])"))"' "$1/lab.json" >"$parts"
   file_has "$parts" '^edition '
   # A student's program replaces its skeleton.

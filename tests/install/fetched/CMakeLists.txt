@@ -1,5 +1,5 @@
 # A project that takes Faultline by FetchContent, with one system. fetched.sh chooses its tools.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(fetched LANGUAGES CXX)
 
 include(FetchContent)

@@ -1,5 +1,5 @@
 # A module for `simulate --load`, built against an installed Faultline. A project that asks for an earlier release gets this one.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(counter LANGUAGES CXX)
 find_package(faultline 0.1 REQUIRED)
 
