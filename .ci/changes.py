@@ -1,37 +1,26 @@
-"""Which sources a gate has to check: those that differ from a base commit. A file that has only moved does not count.
+"""Which files the linters have to read: those that differ from a base commit. A file that has only moved does not count.
 
-  changes.py base [--full]              the base commit, and why it is this one
-  changes.py list CHECK BASE [--full]   "FINGERPRINT PATH" for each source that differs, and has not passed the check here
-  changes.py record CHECK               notes on this machine that the sources of such lines, on standard input, have passed
+  changes.py base          the base commit, and why it is this one
+  changes.py list CHECK    the files of that linter which differ from the base
 
-With --full, the base is the last release, and this machine's records do not count. They are in $XDG_CACHE_HOME/faultline/passed.
-Nothing in the repository says what has passed, since a change could write that itself. It works on the current folder.
+The answer depends only on the repository in the current folder, and on FAULTLINE_BASE.
 """
-import bisect
-import functools
-import hashlib
 import os
 import re
 import subprocess
 import sys
 from pathlib import Path
 
-RELEASES = Path("tests/released/releases.txt")
+RELEASE = Path(".ci/last-release.txt")
 UNLINTED = ".ci/unlinted.txt"
-# With more, a machine without caches would spend the first tier's time on old changes.
-MAX_SOURCES = 150
 CPP = (".cpp", ".hpp", ".c", ".h")
-# The paths that each check is about.
+# The paths that each linter is about.
 CHECKS = {
     "shellcheck": r".*\.sh(\.in)?|faultline|\.ci/run",
     "python": r".*\.py",
     "javascript": r".*\.m?js",
     "tidy": r"(sim|protocols|tools|viz|tests|labs|examples)/.*\.[ch]pp",
-    "commands": r"(sim|protocols|tools|viz)/.*\.[ch](pp)?",
-    "scenarios": r"(sim|protocols)/.*\.[ch]pp",
-    "fuzzers": r"(sim|protocols|tools|tests/fuzz)/.*\.[ch]pp",
 }
-LINTERS = {"shellcheck", "python", "javascript", "tidy"}
 # shellcheck has read these since before there was a list of files outside the linters.
 ALWAYS_LINTED = re.compile(r"(\.ci|cmake|playground|tests/[^/]+)/[^/]+\.sh|faultline|\.ci/run")
 # What builds and other programs write, and the stored input of tests, which is no code of ours.
@@ -50,7 +39,7 @@ def commit_of(name: str) -> str:
     return git("rev-parse", "--verify", "--quiet", "--end-of-options", name + "^{commit}").decode().strip()
 
 
-def fingerprint(path: str, text: bytes) -> str:
+def fingerprint(path: str, text: bytes) -> bytes:
     # A move rewrites the includes of C++, and clang-format may then break lines elsewhere. In a script, white space has a meaning.
     if path.endswith(CPP):
         text = INCLUDE.sub(b"", text)
@@ -58,58 +47,25 @@ def fingerprint(path: str, text: bytes) -> str:
     # The type checkers leave tests out, so a script that leaves them has not passed.
     elif path.startswith("tests/"):
         text += b"\0a test"
-    return hashlib.sha256(text).hexdigest()[:16]
+    return text
 
 
-def record_file(check: str) -> Path:
-    cache = os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache"
-    return Path(cache, "faultline", "passed", check)
-
-
-@functools.cache
 def touched_since(base: str) -> list[str]:
     """Also the files that are gone, and those that git does not know yet."""
     names = git("diff", "--name-only", "--no-renames", "-z", base) + git("ls-files", "--others", "--exclude-standard", "-z")
     return sorted(path for path in map(os.fsdecode, names.split(b"\0")) if path and not NO_SOURCES.fullmatch(path))
 
 
-def changed(check: str, base: str, is_full: bool) -> dict[str, str]:
-    """The fingerprints, by path."""
+def changed(check: str, base: str) -> list[str]:
     paths = [path for path in touched_since(base) if re.fullmatch(CHECKS[check], path)]
-    passed = {fingerprint(path, git("show", f"{base}:{path}")) for path in paths}
-    if not is_full and record_file(check).exists():
-        passed |= set(record_file(check).read_text().split())
-    if check in LINTERS:
-        # As the base has it, so that a change cannot exempt its own files.
-        unlinted = set(git("show", f"{base}:{UNLINTED}").decode().splitlines())
-        paths = [path for path in paths if path not in unlinted or ALWAYS_LINTED.fullmatch(path)]
-    present = {path: fingerprint(path, Path(path).read_bytes()) for path in paths if Path(path).is_file()}
-    return {path: digest for path, digest in present.items() if digest not in passed}
+    before = {fingerprint(path, git("show", f"{base}:{path}")) for path in paths}
+    # As the base has it, so that a change cannot exempt its own files.
+    unlinted = set(git("show", f"{base}:{UNLINTED}").decode().splitlines())
+    linted = [path for path in paths if Path(path).is_file() and (path not in unlinted or ALWAYS_LINTED.fullmatch(path))]
+    return [path for path in linted if fingerprint(path, Path(path).read_bytes()) not in before]
 
 
-def last_release() -> str:
-    name = RELEASES.read_text().split()[-1]
-    if not commit_of(name):
-        sys.exit(f"CI needs the history since the release {name}. Clone the repository, or run: git fetch --unshallow")
-    return commit_of(name)
-
-
-def newest_changes(release: str) -> tuple[str, str]:
-    """For a clone that does not know what has landed before."""
-    def fits(base: str) -> bool:
-        return len(changed("tidy", base, False) | changed("commands", base, False)) <= MAX_SOURCES
-
-    if fits(release):
-        return release, "the last release"
-    # The newest commit is always checked.
-    commits = [release, *git("rev-list", "--first-parent", "--reverse", f"{release}..HEAD").decode().split()[:-1]]
-    oldest = min(bisect.bisect_left(commits, True, key=fits), len(commits) - 1)
-    return commits[oldest], f"over {MAX_SOURCES} sources differ from the last release, so older changes are left to the full tier"
-
-
-def choose_base(is_full: bool) -> tuple[str, str]:
-    if is_full:
-        return last_release(), "the last release"
+def choose_base() -> tuple[str, str]:
     if named := os.environ.get("FAULTLINE_BASE"):
         if not commit_of(named):
             sys.exit(f"FAULTLINE_BASE is {named}, which is no commit of this repository")
@@ -117,26 +73,19 @@ def choose_base(is_full: bool) -> tuple[str, str]:
     fork = git("merge-base", "HEAD", "origin/main").decode().strip()
     if fork and fork != commit_of("HEAD"):
         return fork, "where this branch has left origin/main"
-    return newest_changes(last_release())
-
-
-def record(check: str, lines: list[str]) -> None:
-    file = record_file(check)
-    file.parent.mkdir(parents=True, exist_ok=True)
-    with file.open("a") as out:
-        out.write("".join(line.split()[0] + "\n" for line in lines))
+    release = RELEASE.read_text().split()[-1]
+    if not commit_of(release):
+        sys.exit(f"The linters need the history since the release {release}. Clone the repository, or run: git fetch --unshallow")
+    return commit_of(release), "the last release"
 
 
 def main() -> int:
-    is_full = "--full" in sys.argv
-    match [word for word in sys.argv[1:] if word != "--full"]:
+    match sys.argv[1:]:
         case ["base"]:
-            print(*choose_base(is_full))
-        case ["list", check, base] if check in CHECKS and commit_of(base):
-            for path, digest in changed(check, base, is_full).items():
-                print(digest, path)
-        case ["record", check] if check in CHECKS:
-            record(check, sys.stdin.read().splitlines())
+            print(*choose_base())
+        case ["list", check] if check in CHECKS:
+            for path in changed(check, choose_base()[0]):
+                print(path)
         case _:
             print(__doc__, "The checks: " + ", ".join(CHECKS), sep="\n", file=sys.stderr)
             return 2

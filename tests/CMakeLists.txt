@@ -41,7 +41,7 @@ foreach(module IN ITEMS buggy countdown crashing storming unruly)
   faultline_warnings(${module})
 endforeach()
 
-# A test for each planted bug. A new scenario is enough: no test needs to be written for it.
+# A hunt for each planted bug. A new scenario is enough: no test needs to be written for it.
 add_executable(mutants mutants.cpp)
 target_link_libraries(mutants PRIVATE faultline)
 target_compile_definitions(mutants PRIVATE FAULTLINE_SOURCE_DIR=".")
@@ -50,8 +50,9 @@ file(GLOB planted CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/scenarios/mutants/*.js
 foreach(scenario IN LISTS planted)
   cmake_path(GET scenario STEM stem)
   add_test(NAME "mutant: ${stem}" COMMAND mutants ${stem} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-  set_tests_properties("mutant: ${stem}" PROPERTIES TIMEOUT 300 LABELS "mutants;sweeps")
+  set_tests_properties("mutant: ${stem}" PROPERTIES TIMEOUT 300 LABELS mutants)
 endforeach()
+faultline_script_test(museum.runs ${CMAKE_CURRENT_SOURCE_DIR}/pages/museum_runs.sh)
 
 add_executable(reference_judge recovery/reference_judge.cpp recovery/bare_state.cpp)
 target_link_libraries(reference_judge PRIVATE faultline)
@@ -70,25 +71,20 @@ if(TARGET simulate)
     faultline_script_test(cli.${stem} ${CMAKE_CURRENT_SOURCE_DIR}/${script})
     set_tests_properties(cli.${stem} PROPERTIES LABELS cli)
   endforeach()
-  # Most of their time goes into thousands of runs, which a build with sanitizers leaves out.
-  foreach(stem IN ITEMS mutants progress shrink sweep why)
-    set_tests_properties(cli.${stem} PROPERTIES LABELS "cli;sweeps")
-  endforeach()
-  set_tests_properties(cli.soak cli.sweep_ranks PROPERTIES LABELS "cli;sweeps")
 endif()
 
-# Two of the examples of real servers. CI's full tier runs all, with more seeds.
+# Two of the examples of real servers. The gate `servers` runs all, with more seeds.
 foreach(folder IN ITEMS etcd redis)
   faultline_script_test(servers.${folder} ${CMAKE_CURRENT_SOURCE_DIR}/servers/examples.sh 1 ${folder})
   set_tests_properties(servers.${folder} PROPERTIES LABELS long TIMEOUT 900 PROCESSORS 2)
 endforeach()
 
-# tshark judges the captures. CI's full tier adds AMQP, for which RabbitMQ takes a minute.
+# tshark judges the captures. The gate `other-servers` adds AMQP, for which RabbitMQ takes a minute.
 foreach(protocol IN ITEMS http postgres grpc)
   faultline_script_test(capture.${protocol} ${CMAKE_CURRENT_SOURCE_DIR}/servers/capture.sh ${protocol})
 endforeach()
 
-# Containers beside Docker. CI's full tier also runs the benchmark of applications.
+# Containers beside Docker.
 faultline_script_test(containers.probes ${CMAKE_CURRENT_SOURCE_DIR}/containers/probes.sh)
 faultline_script_test(containers.cases ${CMAKE_CURRENT_SOURCE_DIR}/containers/cases.sh)
 set_tests_properties(containers.probes containers.cases PROPERTIES LABELS long TIMEOUT 900)
@@ -119,7 +115,7 @@ set(released ${CMAKE_CURRENT_SOURCE_DIR}/released)
 set(shards 8)
 foreach(shard RANGE 1 ${shards})
   faultline_script_test(released.runs.${shard} ${released}/runs.sh ${shard} ${shards})
-  set_tests_properties(released.runs.${shard} PROPERTIES LABELS sweeps)
+  set_tests_properties(released.runs.${shard} PROPERTIES LABELS long)
 endforeach()
 file(STRINGS released/releases.txt releases)
 foreach(release IN LISTS releases)
@@ -145,20 +141,16 @@ if(NOT FAULTLINE_SANITIZE)
     faultline_script_test(released.headers.${release} ${released}/headers.sh ${release} ${CMAKE_COMMAND} ${CMAKE_CXX_COMPILER})
     set_tests_properties(released.headers.${release} PROPERTIES LABELS long)
   endforeach()
-  faultline_script_test(released.declarations ${released}/declarations.sh ${CMAKE_COMMAND})
   faultline_script_test(released.promised_headers ${released}/promised_headers.sh ${CMAKE_COMMAND} ${CMAKE_CXX_COMPILER})
-  set_tests_properties(released.declarations released.promised_headers PROPERTIES LABELS long)
+  set_tests_properties(released.promised_headers PROPERTIES LABELS long)
 endif()
 faultline_catch_tests(former_tests FILES released/former_test.cpp USES tool_drill maelstrom)
 
-# Whatever Faultline writes, it reads: the trace and the bundle of each stock scenario.
-foreach(shard RANGE 1 ${shards})
-  foreach(length IN ITEMS short long)
-    faultline_script_test(stored.${length}.${shard} ${CMAKE_CURRENT_SOURCE_DIR}/stored/round_trip.sh ${length} ${shard} ${shards})
-  endforeach()
-  set_tests_properties(stored.short.${shard} PROPERTIES LABELS sweeps)
-  set_tests_properties(stored.long.${shard} PROPERTIES LABELS "sweeps;long" TIMEOUT 900)
+# Whatever Faultline writes, it reads.
+foreach(part IN ITEMS systems long)
+  faultline_script_test(stored.${part} ${CMAKE_CURRENT_SOURCE_DIR}/stored/round_trip.sh ${part})
 endforeach()
+set_tests_properties(stored.long PROPERTIES LABELS long)
 
 # The labs: a test for the solutions of each, right and wrong. Their lessons are tested as pages. Each builds programs.
 file(GLOB labs CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}/labs ${PROJECT_SOURCE_DIR}/labs/*/lab.json)
@@ -236,7 +228,7 @@ endforeach()
 faultline_script_test(bench.growth ${CMAKE_CURRENT_SOURCE_DIR}/bench/growth_test.sh)
 set_tests_properties(bench.growth PROPERTIES TIMEOUT 120 LABELS bench)
 
-# tests/fuzz/*.cpp: a fuzzer each, where libFuzzer is (the preset asan); CI lets each run for a while.
+# tests/fuzz/*.cpp: a fuzzer each, where libFuzzer is (the preset asan); the gate `fuzzers` runs them.
 if(FAULTLINE_SANITIZE MATCHES fuzzer)
   file(GLOB fuzzers CONFIGURE_DEPENDS fuzz/*.cpp)
   foreach(fuzzer IN LISTS fuzzers)
@@ -310,13 +302,10 @@ if(NOT FAULTLINE_SANITIZE)
 endif()
 
 # CI's own scripts, and how tests are counted.
-foreach(stem IN ITEMS changes gates lists test_data)
+foreach(stem IN ITEMS changes steps lists test_data)
   faultline_script_test(ci.${stem} ${CMAKE_CURRENT_SOURCE_DIR}/ci/${stem}.sh)
 endforeach()
-faultline_script_test(ci.commands ${CMAKE_CURRENT_SOURCE_DIR}/ci/commands.sh ${CMAKE_CTEST_COMMAND})
-foreach(part IN ITEMS explain sweep explore export drill lab)
-  faultline_script_test(briefly.${part} ${CMAKE_CURRENT_SOURCE_DIR}/ci/briefly.sh ${part})
-endforeach()
+faultline_script_test(support.script ${CMAKE_CURRENT_SOURCE_DIR}/support/script_test.sh)
 faultline_catch_program(skipping ci/skipping.cpp)
 faultline_script_test(ci.skipping ${CMAKE_CURRENT_SOURCE_DIR}/ci/skipping.sh ${CMAKE_CTEST_COMMAND} $<TARGET_FILE:skipping>
                       ${faultline_skipped_case})
@@ -332,10 +321,16 @@ faultline_script_test(build.shared-cache ${CMAKE_CURRENT_SOURCE_DIR}/build/share
 faultline_script_test(build.plain ${CMAKE_CURRENT_SOURCE_DIR}/build/plain.sh ${CMAKE_COMMAND} ${CMAKE_CXX_COMPILER})
 faultline_script_test(build.errors ${CMAKE_CURRENT_SOURCE_DIR}/build/errors.sh ${CMAKE_CXX_COMPILER})
 set_tests_properties(build.errors PROPERTIES LABELS long)
+faultline_script_test(build.standard ${CMAKE_CURRENT_SOURCE_DIR}/build/standard.sh ${CMAKE_CXX_COMPILER})
 faultline_script_test(build.bug-macros ${CMAKE_CURRENT_SOURCE_DIR}/build/bug_macros.sh ${CMAKE_CXX_COMPILER})
 
 if(TARGET simulate)
-  # The quick half of the gate: this one build, in every environment. CI runs the script over many builds.
+  foreach(length IN ITEMS short long)
+    faultline_script_test(digests.${length} ${CMAKE_CURRENT_SOURCE_DIR}/determinism/digests.sh ${length})
+  endforeach()
+  set_tests_properties(digests.short digests.long PROPERTIES PROCESSORS 2)
+  set_tests_properties(digests.long PROPERTIES LABELS long TIMEOUT 900)
+  # This one build, in every environment.
   faultline_script_test(determinism ${CMAKE_CURRENT_SOURCE_DIR}/determinism/gate.sh $<TARGET_FILE:simulate>)
   faultline_script_test(determinism.control ${CMAKE_CURRENT_SOURCE_DIR}/determinism/gate_control.sh)
 
@@ -348,6 +343,6 @@ if(TARGET simulate)
   endif()
 endif()
 
-file(STRINGS slow.txt slow REGEX "^[^#]")
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS slow.txt)
+file(STRINGS long.txt slow REGEX "^[^#]")
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS long.txt)
 set_property(TEST ${slow} APPEND PROPERTY LABELS long)

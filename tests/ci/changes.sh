@@ -1,11 +1,10 @@
 #!/bin/sh
-# What CI takes for a change in each tier, and that no change can certify itself; and through which sources clang-tidy reads it.
+# What the linters take for a change, and that no change can exempt itself; and through which sources clang-tidy reads it.
 set -eu
 # shellcheck source=tests/support/script.sh
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 needs python3 git
 
-export XDG_CACHE_HOME="$scratch/cache"
 unset FAULTLINE_BASE
 changes() { python3 "$FAULTLINE_SOURCE_DIR/.ci/changes.py" "$@"; }
 commit() {
@@ -15,25 +14,16 @@ commit() {
 prints() { # LINE...
   printf '%s\n' "$@" | diff - "$scratch/out" || fail "< is expected, > was printed"
 }
-
-tier=''
-base() { changes base ${tier:+"$tier"} | cut -d ' ' -f 1; }
-list() { changes list "$1" "$(base)" ${tier:+"$tier"}; }
-has_base() { [ "$(base)" = "$(git rev-parse "$1")" ] || fail "the base is $(changes base), and not $1"; }
-
 waits() { # CHECK PATH...
-  list "$1" | cut -d ' ' -f 2 >"$scratch/out"
+  exits 0 changes list "$1"
   shift
-  if [ $# -eq 0 ]; then [ ! -s "$scratch/out" ] || fail "these have passed, and wait: $(cat "$scratch/out")"; else prints "$@"; fi
-}
-passes() { # CHECK...
-  for check; do list "$check" | changes record "$check"; done
+  if [ $# -eq 0 ]; then [ ! -s "$scratch/out" ] || fail "these have not changed: $(cat "$scratch/out")"; else prints "$@"; fi
 }
 
 mkdir "$scratch/origin"
 cd "$scratch/origin"
 git init -q -b main
-mkdir -p .ci sim tools tests/released
+mkdir -p .ci sim tools tests
 printf '#include "sim/b.hpp"\n#include "sim/a.hpp"\nint moved(int a, int b);\n' >sim/moved.cpp
 echo 'int edited = 1;' >sim/edited.cpp
 echo 'int header = 1;' >sim/header.hpp
@@ -42,7 +32,7 @@ echo 'int old_test = 1;' >tests/old.cpp
 echo 'a=1' >tools/script.sh
 echo tests/old.cpp >.ci/unlinted.txt
 commit release
-git rev-parse --short HEAD >tests/released/releases.txt
+git rev-parse --short HEAD >.ci/last-release.txt
 commit 'name the release'
 waits tidy
 
@@ -62,55 +52,12 @@ cd "$scratch/clone"
 waits tidy sim/added.cpp sim/edited.cpp sim/header.hpp
 waits shellcheck tools/script.sh
 
-# A pass holds for one check, in every checkout of the machine, and for the text that was checked.
-list tidy >"$scratch/checked"
-echo 'int added = 1;' >sim/added.cpp
-changes record tidy <"$scratch/checked"
-waits tidy sim/added.cpp
-waits commands sim/added.cpp sim/edited.cpp sim/header.hpp
-(cd ../origin && waits tidy)
-
-echo 'char space = '"' '"';' >sim/literal.cpp
-cp tools/script.sh tests/script.sh
-passes tidy
-list shellcheck | grep tests/script.sh | changes record shellcheck
-sed -i "s/' '/'\t'/" sim/literal.cpp
-waits tidy sim/literal.cpp
-waits shellcheck tools/script.sh
-rm sim/literal.cpp tests/script.sh
-echo 'int added = 2;' >sim/added.cpp
-
-# The full tier believes no record, and no other base than the release.
-passes tidy
-tier=--full
-(export FAULTLINE_BASE=HEAD && waits tidy sim/added.cpp sim/edited.cpp sim/header.hpp)
-tier=''
-rm -r "$XDG_CACHE_HOME"
-
-# The first tier takes what a branch has added, or the base that it is told.
+# A branch is judged by what it has added, unless it is told a base.
 echo 'int edited = 3;' >sim/edited.cpp
 commit branch
-has_base origin/main
 waits tidy sim/edited.cpp
 (export FAULTLINE_BASE=HEAD && waits tidy)
-(export FAULTLINE_BASE=nothing && exits 1 changes base && says err 'no commit')
-
-# Without either, it takes as many of the newest commits as fit its time, and at least one.
-add_sources() { # NAME COUNT
-  for number in $(seq "$2"); do echo "int $1_$number;" >"sim/$1_$number.cpp"; done
-  commit "$1"
-}
-cd "$scratch/origin"
-add_sources early 100
-has_base HEAD~3
-add_sources late 100
-has_base HEAD~1
-changes base | grep -q 'left to the full tier' || fail "it does not say what is left out"
-add_sources many 200
-has_base HEAD~1
-passes tidy commands
-has_base HEAD~2
-cd "$scratch/clone"
+(export FAULTLINE_BASE=nothing && exits 1 changes list tidy && says err 'no commit')
 
 # The build compiles four sources together. The one that neither differs nor includes the header is not read.
 here=$(pwd -P)

@@ -14,8 +14,8 @@ scenario=${GATE_SCENARIO:-$root/scenarios/raft/partition.json}
 seed=${GATE_SEED:-7}
 [ -f "$scenario" ] || { echo "gate: no scenario $scenario"; exit 2; }
 
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
+# shellcheck source=tests/support/script.sh
+. "$root/tests/support/script.sh"
 
 # setarch is forbidden in some containers; the other half of the gate still runs, and the whole counts as skipped.
 fixed='off'

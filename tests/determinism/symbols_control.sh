@@ -13,7 +13,7 @@ failed=0
 # judge NAME VERDICT SOURCE: whether the check says what it should of a library made of this source.
 judge() {
   printf '%s\n' "$3" >"$scratch/$1.cpp"
-  "$cxx" -std=c++20 -O1 -fno-builtin -c "$scratch/$1.cpp" -o "$scratch/$1.o"
+  "$cxx" -std=c++23 -O1 -fno-builtin -c "$scratch/$1.cpp" -o "$scratch/$1.o"
   rm -f "$scratch/lib$1.a"
   ar rcs "$scratch/lib$1.a" "$scratch/$1.o"
   if sh "$here/symbols.sh" "$scratch/lib$1.a" >"$scratch/out" 2>&1; then verdict=passes; else verdict=caught; fi

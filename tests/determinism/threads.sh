@@ -6,7 +6,7 @@ set -eu
 bin=$1/bin
 
 # ThreadSanitizer does not see the barriers inside OpenMP's library. LLVM's Archer tells it of them.
-archer=$(dirname "$(realpath "$(command -v clang++)")")/../lib/libarcher.so
+archer=$(dirname "$(realpath "$(command -v clang++-22)")")/../lib/libarcher.so
 [ -f "$archer" ] || skip "no $archer here"
 export OMP_TOOL_LIBRARIES="$archer"
 export TSAN_OPTIONS=exitcode=99:ignore_noninstrumented_modules=1

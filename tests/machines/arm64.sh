@@ -1,21 +1,22 @@
 #!/bin/sh
-# arm64.sh BUILD WORK: builds Faultline for arm64, and runs real programs with it under QEMU. on_arm64.sh has the tests.
-# It needs root. WORK keeps the packages and the build for the next time. BUILD, for this machine, is not used.
+# arm64.sh WORK: builds Faultline for arm64, and runs real programs with it under QEMU. on_arm64.sh has the tests.
+# It needs root. WORK keeps the packages and the build for the next time.
 # PARTS chooses among the tests, and then KERNEL names a package of Debian and CPU a model of QEMU.
 set -eu
 source=$(cd "$(dirname "$0")/../.." && pwd)
-mkdir -p "$2"
-work=$(realpath "$2")
+mkdir -p "$1"
+work=$(realpath "$1")
 # shellcheck source=tests/machines/qemu.sh
 . "$source/tests/machines/qemu.sh"
 
 make_root arm64 libfmt-dev libzstd-dev libyaml-dev libdw-dev libseccomp-dev zlib1g-dev libarchive-dev libssl-dev libexpat1-dev \
-  nlohmann-json3-dev libcli11-dev libc-bin busybox perl-base procps python3 python3-redis redis-server etcd-server python3-etcd3
+  nlohmann-json3-dev libcli11-dev libc-bin busybox perl-base procps python3 python3-redis redis-server etcd-server python3-etcd3 \
+  libc6-dev libgcc-12-dev libc++-22-dev
 build=$work/build-arm64
 # Without optimisation: most of the emulation's time is the kernel's and the programs'.
-[ -f "$build/build.ninja" ] || cmake -S "$source" -B "$build" -G Ninja -DCMAKE_SYSTEM_NAME=Linux -DCMAKE_SYSTEM_PROCESSOR=aarch64 \
-  -DCMAKE_CXX_COMPILER=aarch64-linux-gnu-g++ -DCMAKE_SYSROOT="$work/root-arm64" -DCMAKE_FIND_ROOT_PATH_MODE_PROGRAM=NEVER \
-  -DCMAKE_FIND_ROOT_PATH_MODE_LIBRARY=ONLY -DCMAKE_FIND_ROOT_PATH_MODE_INCLUDE=ONLY -DCMAKE_FIND_ROOT_PATH_MODE_PACKAGE=ONLY \
+# Debian's libfmt is made for libstdc++, so only its headers serve.
+cross_compiler aarch64 "$work/root-arm64" 22 >"$work/arm64.cmake"
+[ -f "$build/build.ninja" ] || CXXFLAGS=-DFMT_HEADER_ONLY cmake -S "$source" -B "$build" -G Ninja --toolchain "$work/arm64.cmake" \
   -DCMAKE_BUILD_TYPE=Gate -DFAULTLINE_QUICK=ON -DBUILD_TESTING=OFF -DFAULTLINE_VIEWER=OFF -DCMAKE_DISABLE_FIND_PACKAGE_MPI=ON
 cmake --build "$build" -j "$(nproc)" --target simulate module_servers module_lab_ask_twice module_tool_checkers module_tool_export \
   module_tool_lab module_tool_maelstrom module_tool_test >"$work/build-arm64.log" || { tail -n 30 "$work/build-arm64.log" && exit 1; }

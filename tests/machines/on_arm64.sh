@@ -75,10 +75,10 @@ END
 maelstrom() {
   for run in first second; do
     exits 0 "$SIMULATE" maelstrom test -w broadcast --bin "$source/examples/maelstrom/broadcast.py" --node-count 2 --time-limit 2 --json
-    ! grep -q 'real time' out || fail "it was not traced: $(cat out)"
-    jq -e .digest out >$run
+    never_says out 'real time'
+    digest_in out >$run
   done
-  cmp first second
+  same_bytes first second || fail "a second run has another digest"
 }
 
 lab() {
@@ -88,7 +88,7 @@ lab() {
   cat solved >bank.py
   exits 0 "$SIMULATE" lab check 1
   cd ..
-  ! grep -q 'real time' out || fail "it was not traced: $(cat out)"
+  never_says out 'real time'
 }
 
 bundle_of_x86() {

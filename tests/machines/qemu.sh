@@ -1,45 +1,8 @@
 # shellcheck shell=sh disable=SC2154 # the gate sets $work and $source
 # Machines under QEMU, made of Debian's packages. They have neither KVM nor a network device. All files are kept below $work.
 
-# debian ARCHITECTURE PROGRAM ARGUMENT...: apt-get or apt-cache with this machine's sources, and a state of its own.
-debian() {
-  state=$work/apt-$1
-  if [ ! -f "$state/config" ]; then
-    mkdir -p "$state/lists/partial" "$state/cache/archives/partial"
-    : >"$state/status"
-    apt-get indextargets --format '$(ORIGIN) $(REPO_URI) $(RELEASE) $(COMPONENT)' 'Identifier: Packages' |
-      sed -n 's/^Debian /deb /p' | sort -u >"$state/sources.list"
-    cat >"$state/config.new" <<END
-APT { Architecture "$1"; Sandbox::User "root"; };
-Dir { State "$state"; State::status "$state/status"; Cache "$state/cache"; Cache::pkgcache "pkgcache.bin"; };
-Dir::Etc { SourceList "$state/sources.list"; SourceParts "-"; };
-#clear APT::Architectures;
-#clear APT::Update::Post-Invoke;
-#clear APT::Update::Post-Invoke-Success;
-END
-    apt-get -c "$state/config.new" -qq update
-    mv "$state/config.new" "$state/config"
-  fi
-  program=$2
-  shift 2
-  "$program" -c "$state/config" "$@"
-}
-
-# extract ARCHITECTURE FOLDER: the packages that were downloaded. None of their scripts runs.
-extract() {
-  for package in "$work/apt-$1"/cache/archives/*.deb; do
-    dpkg-deb --fsys-tarfile "$package" | tar -x --keep-directory-symlink -C "$2"
-    rm "$package"
-  done
-}
-
-# download ARCHITECTURE FOLDER PACKAGE: without its dependencies.
-download() {
-  debian "$1" true
-  mkdir -p "$2"
-  (cd "$work/apt-$1/cache/archives" && debian "$1" apt-get -qq download "$3")
-  extract "$1" "$2"
-}
+# shellcheck source=tests/support/debian.sh
+. "$source/tests/support/debian.sh"
 
 # A g++ from outside Debian builds programs that do not start with Debian's C++ library.
 copy_libraries_of_compiler() { # FOLDER
@@ -54,14 +17,9 @@ make_root() {
   shift
   contents="$* $(g++ -dumpfullversion)"
   [ "$(cat "$root.packages" 2>/dev/null)" != "$contents" ] || return 0
-  rm -rf "$root" "$root.disk"
-  for folder in bin sbin lib lib64; do
-    mkdir -p "$root/usr/$folder"
-    ln -s "usr/$folder" "$root/$folder"
-  done
-  debian "$architecture" apt-get -qq -y install --download-only --no-install-recommends base-files dash bash coreutils grep sed mawk \
-    diffutils findutils util-linux mount tar jq libgomp1 libfmt9 libzstd1 libyaml-0-2 libdw1 libseccomp2 libarchive13 libssl3 "$@"
-  extract "$architecture" "$root"
+  rm -f "$root.disk"
+  unpack_packages "$architecture" "$root" base-files dash bash coreutils grep sed mawk diffutils findutils util-linux mount tar jq \
+    libgomp1 libfmt9 libzstd1 libyaml-0-2 libdw1 libseccomp2 libarchive13 libssl3 "$@"
   [ "$architecture" != amd64 ] || copy_libraries_of_compiler "$root/usr/lib/x86_64-linux-gnu"
   mkdir -p "$root/job" "$root/opt"
   ln -s mawk "$root/usr/bin/awk"

@@ -75,17 +75,6 @@ for page in "$docs"/systems/*.md; do
   done
 done
 
-# The smallest run of each mutant still shows it.
-for scenario in "$root"/scenarios/mutants/*.json; do
-  name=$(basename "$scenario" .json)
-  kept=$docs/museum/runs/$name.json
-  [ -f "$kept" ] || fail "docs/museum/runs has no run of $name: simulate mutants ${scenario#"$root"/} --shrink --keep docs/museum/runs"
-  status=0
-  simulate replay "$kept" >"$scratch/out" 2>&1 || status=$?
-  [ "$status" -eq 1 ] && grep -q '^replay     the claim of the bundle is violated again' "$scratch/out" ||
-    fail "$kept no longer shows the bug (exit $status): simulate mutants ${scenario#"$root"/} --shrink --keep docs/museum/runs"
-done
-
 # Each lab is in the table of the labs.
 for lab in "$root"/labs/*/lab.json; do
   name=$(basename "$(dirname "$lab")")

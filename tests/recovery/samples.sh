@@ -1,5 +1,5 @@
 #!/bin/sh
-# samples.sh compare|harmless: a part of what CI's full tier runs.
+# samples.sh compare|harmless: a part of what the gate `liveness` runs.
 set -eu
 # shellcheck source=tests/support/script.sh
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"

@@ -26,7 +26,7 @@ none "promised headers are not installed" "$(comm -23 promised installed)"
 none "private headers are installed outside of a folder detail" "$(comm -13 promised installed | sed '\,/detail/,d')"
 none "headers in a folder detail are promised" "$(sed -n '\,/detail/,p' promised)"
 
-# The build reads them only as C++23. Those of the viewer's window need Dear ImGui, and declarations.sh reads them.
+# They include nothing that is not installed. Those of the viewer's window need Dear ImGui.
 grep -v -E '^viz/(app|panels)/' promised | sed 's/.*/#include <&>/' >all.cpp
 exits 0 "$cxx" -std=c++23 -pedantic-errors -fsyntax-only -I prefix/include/faultline all.cpp
 

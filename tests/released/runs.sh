@@ -17,7 +17,7 @@ for table in "$FAULTLINE_SOURCE_DIR"/tests/released/*/runs.tsv; do
   mkdir "$release"
   zstd -dc "$folder/scenarios.tar.zst" | tar -xf - -C "$release"
   (cd "$release" && find scenarios -type f -exec sha256sum {} +) >hashes
-  [ "$(awk '{ print $2 }' hashes | sort)" = "$(awk '!/^#/ { print $1 }' "$table" | sort)" ] ||
+  same_text "$(awk '{ print $2 }' hashes | sort)" "$(awk '!/^#/ { print $1 }' "$table" | sort)" ||
     fail "$release: runs.tsv has not exactly one row for each scenario"
   awk -v release="$release" 'NR == FNR { hash[$2] = $1; next }
     !/^#/ { print release, $1, $2, $3, $4, hash[$1], (NF < 6 ? "-" : $6) }' hashes "$table" >>rows

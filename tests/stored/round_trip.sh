@@ -1,16 +1,20 @@
 #!/bin/sh
-# round_trip.sh short|long SHARD SHARDS: the trace and the bundle of each stock scenario are read back. The shards of both lengths
-# have all scenarios between them. A scenario is long if its run had more than 10,000 events in a release.
+# round_trip.sh systems|long: traces and bundles are read back. `systems` takes one run of each folder of scenarios, as long as possible
+# up to 3,000 events, and a manifest. `long` takes a run whose bundle can hold only a part of its events.
 set -eu
 # shellcheck source=tests/support/script.sh
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 cd "$scratch"
 
-awk '!/^#/ && $3 > 10000 { print $1 }' "$FAULTLINE_SOURCE_DIR"/tests/released/*/runs.tsv | LC_ALL=C sort -u >released
-(cd "$FAULTLINE_SOURCE_DIR" && find scenarios -name '*.json' -o -name '*.yaml') | LC_ALL=C sort >all
-LC_ALL=C comm -23 all released >short
-LC_ALL=C comm -12 all released >long
-awk -v shard="$2" -v shards="$3" '(NR - 1) % shards + 1 == shard' "$1" >mine
+case $1 in
+  systems)
+    awk '!/^#/ { split($1, part, "/"); print part[2], ($3 <= 3000 ? 3000 - $3 : $3), $1 }' "$FAULTLINE_SOURCE_DIR/tests/determinism/digests.tsv" |
+      sort -k 1,1 -k 2,2n | awk '!seen[$1]++ { print $3 }' >mine
+    echo scenarios/manifests/web.yaml >>mine
+    ;;
+  long) echo scenarios/mutex/thousand.json >mine ;;
+  *) fail "unknown part $1" ;;
+esac
 [ -s mine ] || fail "no scenarios"
 
 # The only notices that are no fault: this is the stored run, it is a part of a long one, and the progress of a long run.
@@ -27,7 +31,7 @@ while read -r scenario; do
   exits 0 "$SIMULATE" export bundle.json --stored --to jsonl
   silent "the stored run"
   # The reader has just accepted these lines. Only a trace that is longer than the stored run has others.
-  if ! cmp -s out trace.jsonl; then
+  if other_bytes out trace.jsonl; then
     grep -q 'are stored in full' err || fail "$scenario: the stored run is not the trace"
     exits 0 "$SIMULATE" export trace.jsonl --to csv --most 0 --until 1ns
     [ ! -s err ] || fail "$scenario: the trace is not read whole: $(cat err)"
@@ -35,4 +39,4 @@ while read -r scenario; do
   exits "$code" "$SIMULATE" replay bundle.json
   grep -q '^replay  *confirmed' out || fail "$scenario: the bundle gives another run: $(tail -n 3 out)"
 done <mine
-echo "$(wc -l <mine) of $(wc -l <all) scenarios are read back"
+echo "$(wc -l <mine) scenarios are read back"

@@ -1,6 +1,6 @@
 # The libraries without the command, as a part of another project, and a program that prints digests: what elsewhere.sh builds
-# for other processors.
-cmake_minimum_required(VERSION 3.25)
+# with clang.
+cmake_minimum_required(VERSION 4.4)
 project(digests LANGUAGES CXX)
 set(FAULTLINE_COMMAND OFF)
 set(FAULTLINE_TOOLS none)

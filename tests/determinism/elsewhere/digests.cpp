@@ -1,4 +1,4 @@
-// digests SEED SCENARIO...: one line for each run, "digest verdict scenario", to be compared between processors.
+// digests SEED SCENARIO...: the row of digests.tsv for each run.
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
@@ -29,6 +29,7 @@ int main(int argc, char** argv) {
     sim::Run run(*loaded.scenario, seed);
     run.finish();
     const sim::Report report = run.report();
-    std::printf("%016llx %s %s\n", static_cast<unsigned long long>(report.digest), report.verdict().c_str(), argv[i]);
+    std::printf("%s\t%016llx\t%llu\t%s\n", argv[i], static_cast<unsigned long long>(report.digest),
+                static_cast<unsigned long long>(report.events), report.verdict().c_str());
   }
 }
