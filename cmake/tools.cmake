@@ -85,6 +85,8 @@ faultline_command(run EXCEPT command.cpp SEES ${search})
 faultline_arrows(tools/run sim/history)
 faultline_command(soak SEES ${search})
 faultline_command(explore SEES ${search} FAST)
+# g++ refuses a header that it has precompiled with -O1 in code with -O2.
+set_target_properties(tools_explore PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
 faultline_command(replay SEES ${search})
 faultline_command(why SEES ${search} tools/replay)
 faultline_command(diff SEES ${search})
