@@ -1,7 +1,7 @@
 # Every test is a test of ctest: a Catch2 case, a script, or a whole outside project.
 # A script exits 0 when it passed, 77 when it cannot run here, anything else when it failed.
-# `./faultline test` leaves out the labels `pages`, `labs` and `long`; CI does not. Long tests compile programs, or only repeat
-# runs for many seconds. A Catch2 case gets this label by the tag [long].
+# `./faultline test` leaves the labels `long`, `mutants`, `pages` and `labs` to --all and to the gates. A script is long if tests/long.txt
+# names it, and a Catch2 case by the tag [long].
 include(Catch)
 
 # The last line of a Catch2 case that lacks its data and has not failed: tests/support/real_data.hpp.

@@ -343,6 +343,9 @@ if(TARGET simulate)
   endif()
 endif()
 
-file(STRINGS long.txt slow REGEX "^[^#]")
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS long.txt)
-set_property(TEST ${slow} APPEND PROPERTY LABELS long)
+# LABEL.txt names tests that get this label.
+foreach(label IN ITEMS long sanitized)
+  file(STRINGS ${label}.txt named REGEX "^[^#]")
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${label}.txt)
+  set_property(TEST ${named} APPEND PROPERTY LABELS ${label})
+endforeach()

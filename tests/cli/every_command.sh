@@ -34,19 +34,25 @@ runs 0 small.json validate small.json
 runs 0 complete completion bash
 
 runs 1 'violation of' run small.json --seed 11 --bundle bug.json
-runs 0 'story' replay bug.json --follow violation
+runs 0 'what led to event' replay bug.json --follow violation
 runs 0 'violat' why bug.json --time-limit 2s
 runs 0 bug.min.json shrink bug.json --runs 50 --time-limit 10s
-runs 1 'differ' diff bug.json bug.min.json
+runs 1 'scenario/duration' diff bug.json bug.min.json
 for format in perfetto shiviz mermaid svg html csv jsonl story; do runs 0 n1 export bug.json --stored --to "$format"; done
-if has_viewer "$SIMULATE"; then runs 0 run.png view bug.json --screenshot run.png; else leave_out "no viewer here" && echo view >>ran; fi
+echo view >>ran
+if has_viewer "$SIMULATE"; then
+  exits 0 "$SIMULATE" view bug.json --screenshot run.png
+  file_has run.png PNG
+else
+  leave_out "no viewer here"
+fi
 
 runs 1 'violat' sweep small.json --seeds 10..12 --time-limit 5s
 runs 0 nodes sweep raft/partition --seeds 1..2 --set 'faults=[]' --set 'requires=[]' --set duration=4s --vary systems.0.nodes=3,5 \
   --csv table.csv --svg table.svg
 runs 0 found mutants small.json --ranges 1
 runs 0 partition soak raft/partition --time-limit 1s
-runs 1 election-safety explore explore/raft-election --set systems.0.mutant=seen-is-granted
+runs 1 'verdict violation' explore explore/raft-election --set systems.0.mutant=seen-is-granted
 runs 0 'every claim holds' run raft/partition --set 'faults=[]' --set 'requires=[]' --set duration=1s --history history.jsonl
 runs 0 linearizable check history.jsonl --model kv
 
@@ -55,7 +61,7 @@ runs 0 model.json import "$inputs/traces.otlp.json" --out model.json
 runs 0 . images
 
 builds ring cc "$examples/mpi/ring.c"
-runs 0 'every claim holds' mpirun -n 4 ./ring
+runs 0 'the sum is 6' mpirun -n 4 ./ring
 echo 'int main() { int n = 0; _Pragma("omp parallel") ++n; return !n; }' >race.cpp
 builds race c++ -fopenmp race.cpp
 runs 1 race.cpp:1 omp ./race --threads 2
