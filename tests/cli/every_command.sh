@@ -66,14 +66,15 @@ echo 'int main() { int n = 0; _Pragma("omp parallel") ++n; return !n; }' >race.c
 builds race c++ -fopenmp race.cpp
 runs 1 race.cpp:1 omp ./race --threads 2
 
+runs 0 what-can-go-wrong lab start what-can-go-wrong
+(cd what-can-go-wrong && runs 1 'not yet' lab check)
+runs 0 '0 of [0-9]* points' lab grade what-can-go-wrong --memory 67108864 # AddressSanitizer reserves 20 TiB of addresses
+
 # The rest runs real programs.
 needs python3
 needs_namespaces
 runs 0 'of virtual time' maelstrom test -w broadcast --bin "$examples/maelstrom/broadcast.py" --node-count 2 --time-limit 2
 runs 0 'kill clerk' test "$inputs/real-compose.yaml" --seeds 1..1
-runs 0 merge lab start merge --language python
-(cd merge && runs 1 'not yet' lab check)
-runs 0 '0 of 11 points' lab grade merge --allow-programs --memory 67108864 # AddressSanitizer reserves 20 TiB of addresses
 
 exits 0 "$SIMULATE" completion --words ''
 sort -u ran >have-run
