@@ -6,7 +6,12 @@ cd "$scratch" || exit 1
 nodes=$FAULTLINE_SOURCE_DIR/tests/maelstrom
 # shellcheck disable=SC2034 # the tests use it
 examples=$FAULTLINE_SOURCE_DIR/examples/maelstrom
-[ ! -x /usr/bin/python3 ] || PATH=/usr/bin:$PATH # a version manager's script in front of it takes longer than the tests
+# A version manager's script in front of Python takes longer than the tests. The distribution's g++ and CMake may be too old, so those
+# of the build stay in front.
+if [ -x /usr/bin/python3 ]; then
+  tools=$(for tool in g++ cmake; do command -v $tool | sed 's,/[^/]*$,:,'; done | tr -d '\n')
+  PATH=$tools/usr/bin:$PATH
+fi
 export GOCACHE="${GOCACHE:-$scratch/go-cache}"
 
 # tested CODE FLAG...: a test, with its results in the folder `t`.
