@@ -114,6 +114,14 @@ else
   leave_out "user namespaces are forbidden here"
 fi
 
+# A CMake that is too old is named.
+exits 0 "$SIMULATE" lab start ask-twice in-cpp
+echo '// begun' >>in-cpp/bank.hpp
+tool cmake 'printf "CMake Error at CMakeLists.txt:2:\n  CMake 4.4 or higher is required.\n" >&2; exit 1'
+exits 2 "$SIMULATE" lab grade in-cpp
+says out 'not graded .* CMake 4.4 or higher is required'
+rm bin/cmake
+
 # Processes. Their limit does not bind root, and counts all of a user's, so the grader becomes a user who has none.
 chmod -R a+rX "$scratch"
 as_stranger='setpriv --reuid 61234 --regid 61234 --clear-groups'

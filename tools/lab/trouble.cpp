@@ -116,8 +116,13 @@ std::string failure_of_skeleton(const Lab& lab, const Home& home, const Limits& 
     if (const std::string why = text ? write_lab_file(folder / file, *text) : text.error().what; !why.empty())
       return fmt::format("{}: {}", file, why);
   }
-  if (const Built built = build_solution(lab, folder, home, for_build); !built.errors.empty())
-    return "the lab's own skeleton cannot be built here: " + first_message(built.errors);
+  if (const Built built = build_solution(lab, folder, home, for_build); !built.errors.empty()) {
+    // CMake needs several lines to say that it or the compiler is too old.
+    std::string reason =
+        lab.language ? first_message(built.errors) : built.errors.substr(0, built.errors.find_last_not_of('\n') + 1);
+    std::ranges::replace(reason, '\n', ' ');
+    return "the lab's own skeleton cannot be built here: " + reason;
+  }
   const Limits limits = lab.language ? with_room_for_runtimes(for_run) : for_run;
   const Verdict verdict = ask(judge_in(lab, folder).string(), folder.string(), {}, limits);
   if (!verdict.solved) return "the lab's own skeleton cannot be run here: " + first_message(verdict.failure.happened);
