@@ -5,6 +5,8 @@
 # headers, which would otherwise keep whoever uses them out of the cache.
 export CCACHE_BASEDIR="$1" CCACHE_NOHASHDIR=1 CCACHE_SLOPPINESS=pch_defines,time_macros
 shift
+# An account without a home of its own has no place for the cache, and ccache would fail.
+[ -n "${CCACHE_DIR:-}${XDG_CACHE_HOME:-}" ] || [ -w "${HOME:-}" ] || export CCACHE_DISABLE=1
 
 # While it makes a precompiled header, g++ reads the old one in place of the sources, if there is one. ccache would then hash the old
 # one, and give the same result for any change of the sources. So the old one goes first.
