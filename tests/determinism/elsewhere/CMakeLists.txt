@@ -2,6 +2,7 @@
 # with clang.
 cmake_minimum_required(VERSION 4.4)
 project(digests LANGUAGES CXX)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 set(FAULTLINE_COMMAND OFF)
 set(FAULTLINE_TOOLS none)
 # The static C library of aarch64 reaches only 32 KiB of the global offset table, which position-independent code would fill.

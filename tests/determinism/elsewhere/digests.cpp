@@ -30,6 +30,6 @@ int main(int argc, char** argv) {
     run.finish();
     const sim::Report report = run.report();
     std::printf("%s\t%016llx\t%llu\t%s\n", argv[i], static_cast<unsigned long long>(report.digest),
-                static_cast<unsigned long long>(report.events), report.verdict().c_str());
+                static_cast<unsigned long long>(report.counters.events), report.verdict().c_str());
   }
 }
