@@ -6,9 +6,9 @@ set -eu
 needs g++
 needs_ptrace
 
-g++ -std=c++20 -pthread "$nodes/probe.cpp" -o probe
+g++ -std=c++23 -pthread "$nodes/probe.cpp" -o probe
 probes ./probe
-g++ -std=c++20 -pthread "$examples/broadcast.cpp" -o node
+g++ -std=c++23 -pthread "$examples/broadcast.cpp" -o node
 broadcasts ./node
 # It uses std::random_device.
 repeats -w broadcast --bin ./node --node-count 3 --time-limit 2
