@@ -13,6 +13,8 @@ buildah() { command buildah --root "$scratch/store" --runroot "$scratch/run" "$@
 trap 'buildah rm --all >/dev/null; umount "$scratch/store/overlay" 2>/dev/null || true; rm -rf "$scratch"' EXIT
 
 make_root bookworm
+# Debian's official image has this source too, and clang 22 is only there.
+echo 'deb http://deb.debian.org/debian-security bookworm-security main' >>"$root/etc/apt/sources.list"
 base=$(buildah from scratch)
 exits 0 buildah add "$base" "$root" /
 exits 0 buildah add "$base" /usr/local/share/ca-certificates /usr/local/share/ca-certificates # those that this machine trusts
