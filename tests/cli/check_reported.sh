@@ -172,7 +172,7 @@ for format in edn jsonl txt; do
   { echo && cat /dev/zero; } | judged 2 - --format "$format"
   says_text out "longer than 64 MiB"
 done
-"$SIMULATE" run stale-late.json --set faults.0.at=4s --history late.jsonl >out 2>&1 && fail "the late stale read is not found"
+exits 1 "$SIMULATE" run stale-late.json --set faults.0.at=4s --history late.jsonl
 judged 1 late.jsonl
 says_text out "impossible-result, the first of 100"
 

@@ -38,6 +38,6 @@ grep -q '"verdict": *"ok"' "$scratch/run.json" || fail "no verdict: $(head -c 30
 
 # Shown something wrong, it says so.
 sed 's/"clog"/"clogg"/' "$scratch/page.json" >"$scratch/wrong.json"
-if "$SIMULATE" validate "$scratch/wrong.json" >"$scratch/out" 2>&1; then fail "a wrong entry passes"; fi
-grep -q 'did you mean "clog"' "$scratch/out" || fail "a wrong entry is not explained: $(cat "$scratch/out")"
+exits 2 "$SIMULATE" validate "$scratch/wrong.json"
+says err 'did you mean "clog"'
 echo "docs/reference/faults.md: $count entries are taken"

@@ -46,8 +46,9 @@ status=0
 grep -qE '^ +payment +[0-9.]+ +0\.0% +[0-9.]+ms +[0-9.]+ms +2[0-9]%$' report || fail "no row of payment: $(cat report)"
 grep -qE '^slowest 1% [0-9]+ms, critical path: payment [0-9]+%' report || fail "no critical path: $(cat report)"
 [ "$(wc -l <report)" -le 24 ] || fail "the report is longer than a screen"
-"$SIMULATE" run incidents/membership-retries >report && fail "the incident holds"
-{ grep -q '^services ' report && [ "$(wc -l <report)" -le 24 ]; } || fail "with a violation: $(cat report)"
+exits 1 "$SIMULATE" run incidents/membership-retries
+says_line out '^services '
+[ "$(wc -l <"$scratch/out")" -le 24 ] || fail "the report of a violation is longer than a screen"
 
 # span ID PARENT KIND SERVICE NAME BEGIN DURATION [MORE]: in Zipkin's form.
 span() {

@@ -101,5 +101,5 @@ expect 2 'name one folder' grade --lab ask-twice --gradescope results.json hones
 expect 2 'there is no such lab' grade --lab nothing honest
 expect 2 'this is no folder of a lab' grade honest
 expect 2 'cannot write it' grade --lab ask-twice --json /nowhere/marks.json honest
-echo '{}' | "$SIMULATE" lab judge 2>err && fail "judge takes anything"
-grep -q 'simulate lab check' err || fail "judge does not say what it is for"
+echo '{}' | exits_reading 2 "$SIMULATE" lab judge
+says err 'simulate lab check'

@@ -127,7 +127,8 @@ secret() { printf -- '---\napiVersion: v1\nkind: Secret\nmetadata: {name: s, ann
 } >secret.yaml
 # A cluster that is too small fails a claim, and so the report has the command that repeats the run.
 # shellcheck disable=SC2002 # only a pipe cannot be read again
-cat secret.yaml | "$SIMULATE" run - --set machines=2 --verbose --trace trace.jsonl --bundle secret.json >all 2>&1 && fail "3 pods fit 2 machines"
+cat secret.yaml | exits_reading 1 "$SIMULATE" run - --set machines=2 --verbose --trace trace.jsonl --bundle secret.json
+cat "$scratch/out" "$scratch/err" >all
 grep -q '^reproduce' all || fail "no command in $(tail all)"
 grep -q 'not simulated: 2 Secret' all || fail "the Secrets are not listed"
 jq -r .run.trace secret.json | base64 -d | zstd -dc >>all

@@ -26,6 +26,6 @@ done
 # Before its time it is not there.
 "$SIMULATE" replay "$bundle" --until 2s >"$scratch/out"
 no_match 'store-3' "$scratch/out" || fail "store-3 is shown at 2s, and begins at 10s"
-if "$SIMULATE" replay "$bundle" --until 2s --show store-3 2>"$scratch/err"; then fail "a node that is not there yet is shown"; fi
-grep -q 'not there yet' "$scratch/err" || fail "$(cat "$scratch/err")"
+exits 2 "$SIMULATE" replay "$bundle" --until 2s --show store-3
+says err 'not there yet'
 echo "processes: shown, compared and exported"

@@ -73,7 +73,7 @@ shrunk 0 "$small" --json --out "$scratch/smaller.json"
 
 # What is left shows the planted bug: the same run without it violates nothing. (A vote that is never written would, too.)
 torn=$scratch/torn.json
-"$SIMULATE" run scenarios/mutants/raft-term-vote-torn.json --seed 4 --bundle "$torn" >"$scratch/report" && fail "term-vote-torn was not caught"
+exits 1 "$SIMULATE" run scenarios/mutants/raft-term-vote-torn.json --seed 4 --bundle "$torn"
 shrunk 0 "$torn" --out "$scratch/small-torn.json"
 sed 's/"mutant":"term-vote-torn"/"mutant":""/' "$scratch/small-torn.json" >"$scratch/correct.json"
 other_bytes "$scratch/small-torn.json" "$scratch/correct.json" || fail "the small bundle has no mutant"
@@ -83,13 +83,13 @@ grep -q "^verdict    every claim holds" "$scratch/replay" || fail "the small run
 # A budget: still a bundle that fails in the same way, and a word that it is not done.
 shrunk 0 "$bundle" --runs 10 --out "$scratch/few.json"
 grep -q "stopped before its end" "$scratch/out" || fail "a used-up budget is not told"
-"$SIMULATE" replay "$scratch/few.json" >"$scratch/replay" && fail "the bundle of a small budget violates nothing"
-grep -q "VIOLATED     raft.election-safety" "$scratch/replay" || fail "the bundle of a small budget violates something else"
+exits 1 "$SIMULATE" replay "$scratch/few.json"
+says out "VIOLATED raft.election-safety"
 shrunk 0 "$bundle" --time-limit 0s --out "$scratch/none.json"
 grep -q "stopped before its end" "$scratch/out" || fail "a time limit of nothing is not told"
 
 # Ctrl-C: the smallest so far, of a run that takes long.
-"$SIMULATE" run scenarios/mutants/raft-commit-old-term.json --seed 163 --bundle "$scratch/long.json" >"$scratch/report" && fail "commit-old-term was not caught"
+exits 1 "$SIMULATE" run scenarios/mutants/raft-commit-old-term.json --seed 163 --bundle "$scratch/long.json"
 "$SIMULATE" shrink "$scratch/long.json" --out "$scratch/stopped.json" >"$scratch/out" 2>"$scratch/err" &
 shrinker=$!
 sh tests/support/interrupt.sh "$shrinker" || fail "it ended before Ctrl-C"

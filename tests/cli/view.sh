@@ -85,8 +85,7 @@ refused "\-\-fork" "$partition" --at 1s --fork "explode n1"
 refused "\-\-fork" "$partition" --at 1s --fork "crash n9"
 refused "\-\-fork" "$partition" --fork "crash n1"
 refused "fork" "$scratch/t.jsonl.zst" --at 1s --fork "crash n1"
-! "$SIMULATE" explore explore/raft-members --set systems.0.mutant=learner-stands --bundle "$scratch/steps.json" >"$scratch/out" ||
-  fail "explore finds no counterexample"
+exits 1 "$SIMULATE" explore explore/raft-members --set systems.0.mutant=learner-stands --bundle "$scratch/steps.json"
 refused "counterexample" "$scratch/steps.json" --at 3 --fork "crash n1"
 refused "\-\-scale" "$partition" --scale log
 refused "\-\-panel" "$partition" --panel all
