@@ -39,7 +39,9 @@ configure() { # OPTION...
 case $processor in
   x86_64)
     emulator=env rows=1
-    configure -DCMAKE_CXX_COMPILER=clang++-22 -DCMAKE_CXX_FLAGS='-O2 -ftrivial-auto-var-init=pattern -stdlib=libc++'
+    # Debian's shared libc++ is 19, and lacks what the headers of 22 call.
+    configure -DCMAKE_CXX_COMPILER=clang++-22 -DCMAKE_CXX_FLAGS='-O2 -ftrivial-auto-var-init=pattern -stdlib=libc++' \
+      -DCMAKE_EXE_LINKER_FLAGS=-static
     ;;
   aarch64) for_qemu arm64 22 ;;
   s390x) for_qemu s390x 19 ;; # Debian 12 has no later libc++ for it

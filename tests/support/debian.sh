@@ -56,7 +56,6 @@ unpack_packages() {
 
 # cross_compiler PROCESSOR ROOT LIBCXX: prints a toolchain file for clang, with the C library and that version of libc++ in ROOT.
 # g++ 16 for another processor is in no package of Debian 12.
-# The first -L has the libc++.so that also names libc++abi.
 cross_compiler() {
   cat <<END
 set(CMAKE_SYSTEM_NAME Linux)
@@ -66,7 +65,7 @@ set(CMAKE_CXX_COMPILER clang++-22)
 set(CMAKE_CXX_COMPILER_TARGET $1-linux-gnu)
 set(CMAKE_CXX_FLAGS_INIT "-nostdinc++ -isystem $2/usr/lib/llvm-$3/include/c++/v1")
 foreach(kind IN ITEMS EXE SHARED MODULE)
-  set(CMAKE_\${kind}_LINKER_FLAGS_INIT "-fuse-ld=lld -stdlib=libc++ -L$2/usr/lib/$1-linux-gnu -L$2/usr/lib/llvm-$3/lib -Wno-unused-command-line-argument")
+  set(CMAKE_\${kind}_LINKER_FLAGS_INIT "-fuse-ld=lld -stdlib=libc++ -L$2/usr/lib/llvm-$3/lib -Wno-unused-command-line-argument")
 endforeach()
 set(CMAKE_FIND_ROOT_PATH_MODE_PROGRAM NEVER)
 foreach(kind IN ITEMS LIBRARY INCLUDE PACKAGE)
