@@ -11,11 +11,11 @@ work=$(realpath "$1")
 
 make_root arm64 libfmt-dev libzstd-dev libyaml-dev libdw-dev libseccomp-dev zlib1g-dev libarchive-dev libssl-dev libexpat1-dev \
   nlohmann-json3-dev libcli11-dev libc-bin busybox perl-base procps python3 python3-redis redis-server etcd-server python3-etcd3 \
-  libc6-dev libgcc-12-dev libc++-19-dev
+  libc6-dev libgcc-12-dev libc++-22-dev
 build=$work/build-arm64
 # Without optimisation: most of the emulation's time is the kernel's and the programs'.
-# Debian's libfmt is made for libstdc++, so only its headers serve. Its shared libc++ is 19, and lacks what the headers of 22 call.
-cross_compiler aarch64 "$work/root-arm64" 19 >"$work/arm64.cmake"
+# Debian's libfmt is made for libstdc++, so only its headers serve.
+cross_compiler aarch64 "$work/root-arm64" 22 >"$work/arm64.cmake"
 [ -f "$build/build.ninja" ] || CXXFLAGS=-DFMT_HEADER_ONLY cmake -S "$source" -B "$build" -G Ninja --toolchain "$work/arm64.cmake" \
   -DCMAKE_BUILD_TYPE=Gate -DFAULTLINE_QUICK=ON -DBUILD_TESTING=OFF -DFAULTLINE_VIEWER=OFF -DCMAKE_DISABLE_FIND_PACKAGE_MPI=ON
 cmake --build "$build" -j "$(nproc)" --target simulate module_servers module_lab_ask_twice module_tool_checkers module_tool_export \
