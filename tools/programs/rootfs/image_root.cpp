@@ -11,6 +11,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <iterator>
 
 #include "tools/host/os/within.hpp"
 #include "tools/programs/linux/real_files.hpp"
