@@ -44,7 +44,8 @@ javascript_clean() {
 # Only configured, for its commands. With a fuzzer among the sanitizers, the fuzzers have commands too.
 configure_for_linters() {
   cmake -S . -B build/tidy -G Ninja -DFAULTLINE_QUICK=ON -DCMAKE_CXX_COMPILER=clang++-22 -DCMAKE_CXX_FLAGS="$(library_of_gcc)" \
-    -DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON -DFAULTLINE_SANITIZE=fuzzer-no-link -Wno-author >"$logs/tidy-configure.log"
+    -DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON -DFAULTLINE_SANITIZE=fuzzer-no-link -Wno-author >"$logs/tidy-configure.log" 2>&1 ||
+    { tail -n 30 "$logs/tidy-configure.log" && return 1; }
   cmake --build build/tidy --target faultline_stamp
 }
 

@@ -32,6 +32,10 @@ cut -d ' ' -f 1 "$scratch/out" | sort | diff "$scratch/functions" - || fail "< h
 for path in $(grep -v '^#' .ci/gates.tsv | cut -f 3) $(grep -v '^#' .ci/unlinted.txt); do
   [ -e "$path" ] || fail "a list in .ci names $path, which is not there"
 done
+exits 2 bash .ci/run --list tools/labb
+says err 'no file or folder'
+(cd tools && exits 0 bash ../.ci/run --list lab "$FAULTLINE_SOURCE_DIR/tests/recovery")
+says out 'course-project .* liveness '
 exits 0 bash .ci/run --list ./playground/host/ Dockerfile
 [ "$(cut -d ' ' -f 1 "$scratch/out" | xargs)" = 'dockerfile playground' ] || fail "these guard them: $(cat "$scratch/out")"
 exits 2 bash .ci/run fuzz

@@ -93,7 +93,7 @@ no_match() {
           _is_pattern "$_word" && _pattern=$_word
         else
           _file=$_word
-          if [ -s "$_file" ] || [ "${_file##*/}" = err ]; then _content=yes; fi
+          if _has_text "$_file" || [ "${_file##*/}" = err ]; then _content=yes; fi
         fi
         ;;
     esac
@@ -155,7 +155,8 @@ digest_in() {
 _as_one_line() { tr -s ' \n' ' ' <"$scratch/$1"; }
 _is_pattern() { [ -n "$1" ] || fail "an empty pattern or filter says nothing"; }
 _is_file() { [ -f "$1" ] && [ -r "$1" ] || fail "there is no file $1 to read"; }
-_has_content() { _is_file "$1" && { [ -s "$1" ] || [ "${1##*/}" = err ] || fail "$1 is empty"; }; }
+_has_text() { grep -r -s -q '[^[:space:]]' -- "$1"; } # of a file or a folder
+_has_content() { _is_file "$1" && { _has_text "$1" || [ "${1##*/}" = err ] || fail "$1 is empty"; }; }
 _searchable() { _is_pattern "$2" && _is_file "$1" && { [ -s "$1" ] || fail "$1 is empty, so it lacks $2"; }; }
 _are_values() {
   [ $# -eq 2 ] && [ "${1:-null}" != null ] && [ "${2:-null}" != null ] || fail "nothing to compare: \"${1:-}\" and \"${2:-}\""

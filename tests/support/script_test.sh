@@ -65,6 +65,7 @@ done
 passes 'no_match four text' 'no_match -F -e t.ree -e four text empty' 'no_match -f json text' 'no_match --or-empty x empty' \
   'exits 0 true; no_match x "$scratch/err"'
 denies 'no_match three text' 'no_match -q -i -e four -e THREE empty text' 'no_match -f copy text'
+rejects 'no_match x blank' 'mkdir -p hollow; no_match -r x hollow' 'exits 0 echo; never_says out x'
 rejects 'no_match x missing' 'no_match x text missing' 'no_match x empty' 'no_match --or-empty x missing' 'no_match "" text' \
   'no_match -e "" text' 'no_match -f empty text' 'no_match "\(" text' 'no_match x' 'no_match x "$scratch/err"'
 
