@@ -74,6 +74,10 @@ faultline_library(sim_scenario FOLDER sim/scenario HEADERS run SEES ${engine})
 faultline_library(sim_spans FOLDER sim/spans SEES sim/core sim/node)
 list(APPEND engine sim/scenario sim/spans)
 
+# What a user's own program or module includes. The tools define what these declare.
+faultline_arrows(sim/cli sim/scenario)
+faultline_arrows(sim/modules sim/check)
+
 # ---- The deterministic libraries of the tools.
 faultline_library(sim_history FOLDER sim/history HEADERS judge SEES sim/core sim/check sim/consistency)
 faultline_embed(sim_history sim/history/explain/page_script.js)

@@ -1,17 +1,10 @@
-# Runs at installation, with `source`, `binary`, `destination` and `component` set. Whatever is installed becomes a promise. So it
-# installs only the headers that api.md names or a release had. These may include others only from a folder `detail`,
-# which the promise leaves out.
+# Runs at installation, with `source`, `binary`, `destination` and `component` set. It installs the headers that api.md names, and
+# all that those include.
 cmake_policy(VERSION 4.4)
 
-file(STRINGS ${source}/cmake/released-headers.txt open REGEX "^[^#]")
 file(READ ${source}/docs/reference/api.md page)
-string(REGEX MATCHALL "`(sim|protocols|tools|viz)/[a-z0-9_/]+\\.hpp`" public "${page}")
-list(TRANSFORM public REPLACE "`" "")
-list(APPEND open ${public})
-foreach(header IN LISTS open)
-  set(promised_${header} TRUE)
-endforeach()
-file(STRINGS ${source}/cmake/data-headers.txt data REGEX "^[^#]")
+string(REGEX MATCHALL "`(sim|protocols|tools|viz)/[a-z0-9_/]+\\.hpp`" open "${page}")
+list(TRANSFORM open REPLACE "`" "")
 
 while(open)
   list(POP_FRONT open header)
@@ -20,27 +13,22 @@ while(open)
   endif()
   set(seen_${component}_${header} TRUE)
 
-  # The stamp, and the headers that forward to a new path, are written by the build.
+  # The stamp is written by the build.
   set(file ${source}/${header})
   set(owner engine)
   if(NOT EXISTS ${file})
     set(file ${binary}/include/${header})
   elseif(header MATCHES "^protocols/parts/detector/")
     set(owner protocols)  # a lab teaches to write a failure detector, so the engine has no ready-made one
-  elseif(header MATCHES "^protocols/" AND NOT header MATCHES "^protocols/parts/" AND NOT header IN_LIST data)
+  elseif(header MATCHES "^protocols/" AND NOT header MATCHES "^protocols/parts/")
     set(owner protocols)
   endif()
   if(NOT EXISTS ${file})
-    message(FATAL_ERROR "${header} must be installed, and does not exist. If it has moved, add it to cmake/moved-headers.txt")
+    message(FATAL_ERROR "${header} must be installed, and does not exist")
   endif()
 
   file(STRINGS ${file} includes REGEX "^#include \"(sim|protocols|tools|viz)/.*\\.hpp\"")
   list(TRANSFORM includes REPLACE "^#include \"([^\"]*)\".*" "\\1")
-  foreach(included IN LISTS includes)
-    if(NOT promised_${included} AND NOT included MATCHES "/detail/")
-      message(FATAL_ERROR "${included} is private, but the installed ${header} includes it. Move it into a folder `detail`")
-    endif()
-  endforeach()
   list(APPEND open ${includes})
   if(owner STREQUAL component)
     cmake_path(GET header PARENT_PATH folder)

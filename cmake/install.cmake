@@ -30,7 +30,7 @@ endif()
 
 set(package_dir ${CMAKE_INSTALL_LIBDIR}/cmake/faultline)
 set(headers ${CMAKE_INSTALL_INCLUDEDIR}/faultline)
-install(TARGETS engine faultline_module protocols_parts ${engine_targets} ${former_targets} EXPORT engineTargets COMPONENT engine)
+install(TARGETS engine faultline_module protocols_parts ${engine_targets} EXPORT engineTargets COMPONENT engine)
 install(EXPORT engineTargets NAMESPACE faultline:: DESTINATION ${package_dir} COMPONENT engine)
 install(TARGETS faultline protocols ${protocol_targets} EXPORT faultlineTargets COMPONENT protocols)
 install(EXPORT faultlineTargets NAMESPACE faultline:: DESTINATION ${package_dir} COMPONENT protocols)

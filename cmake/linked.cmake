@@ -101,23 +101,3 @@ target_compile_options(faultline_module INTERFACE -ffp-contract=off)
 target_include_directories(faultline_module INTERFACE $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}>
                            $<BUILD_INTERFACE:${PROJECT_BINARY_DIR}/include> $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}/faultline>)
 add_dependencies(faultline_module faultline_stamp)
-
-# Libraries that a release had under another name.
-set(former_targets "")
-function(faultline_former_names target)
-  foreach(name IN LISTS ARGN)
-    add_library(${name} INTERFACE)
-    add_library(faultline::${name} ALIAS ${name})
-    target_link_libraries(${name} INTERFACE ${target})
-  endforeach()
-  set(former_targets ${former_targets} ${ARGN} PARENT_SCOPE)
-endfunction()
-faultline_former_names(sim_consistency sim_judge)
-faultline_former_names(sim_shrink sim_explore)
-if(FAULTLINE_COMMAND)
-  faultline_former_names(engine cli_check cli_drill cli_explore cli_export cli_import cli_linked cli_maelstrom cli_mpirun cli_omp
-                         cli_replay cli_sweep cli_view cli_view_absent sim_cli sim_drill sim_guest sim_import sim_lab sim_maelstrom
-                         sim_manifests sim_modules sim_mpi sim_os sim_programs_mpi sim_programs_openmp sim_report sim_states
-                         sim_store sim_story sim_sweep sim_yaml tools_programs_cc tools_programs_mpi tools_programs_mpi_mpirun
-                         tools_programs_openmp_omp tools_programs_servers_compose tools_programs_servers_wire)
-endif()

@@ -9,11 +9,7 @@ faultline_library(tools_programs_linux FOLDER tools/programs/linux EXCEPTIONS LI
 set_source_files_properties(tools/programs/linux/pid_namespace.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 set(linux sim/core tools/host/os tools/programs/ptrace tools/programs/linux)
 faultline_library(tools_programs_rootfs FOLDER tools/programs/rootfs EXCEPTIONS SEES ${linux})
-set(not_built "")
-if(NOT FAULTLINE_PROCESSOR STREQUAL "x86_64")
-  set(not_built former.cpp)
-endif()
-faultline_library(tools_programs_guest FOLDER tools/programs/guest EXCEPTIONS EXCEPT ${not_built} LIBRARIES fmt::fmt
+faultline_library(tools_programs_guest FOLDER tools/programs/guest EXCEPTIONS LIBRARIES fmt::fmt
                   SEES ${linux} tools/programs/rootfs)
 faultline_arrows(tools/programs/guest sim/check)  # only the headers of remarks
 set(guest tools/programs/ptrace tools/programs/linux tools/programs/rootfs tools/programs/guest)
@@ -102,6 +98,7 @@ faultline_common(lab_entry EXCEPTIONS)
 add_dependencies(lab_entry faultline_stamp)
 
 # The course project: its nodes, clients and claims.
-faultline_room(programs/project FILES *.cpp SEES ${host} tools/host/modules tools/programs/maelstrom ${workloads})
+faultline_room(programs/project FILES *.cpp SEES ${host} tools/programs/maelstrom ${workloads})
+faultline_arrows(tools/programs/project sim/modules)
 faultline_module(lab_project OBJECTS tools_programs_project USES maelstrom)
 set_property(GLOBAL APPEND PROPERTY FAULTLINE_MODULES module_lab_project)

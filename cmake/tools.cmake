@@ -177,7 +177,7 @@ list(TRANSFORM commands APPEND /options.cpp OUTPUT_VARIABLE options)
 list(TRANSFORM resident APPEND /command.cpp)
 list(APPEND resident tools/describe/overview.cpp tools/run/command.cpp tools/parallel/mpi/mpirun/launchers.cpp)
 faultline_room(cli FILES arguments.cpp drop_in.cpp EXTRA ${options} ${resident} LIBRARIES CLI11::CLI11 SEES ${host})
-faultline_arrows(tools/cli ${commands} tools/host/options tools/host/modules)
+faultline_arrows(tools/cli ${commands} tools/host/options tools/host/modules sim/cli)
 set_source_files_properties(${resident} PROPERTIES UNITY_GROUP commands)
 # CLI11 takes ten seconds in each group that includes it.
 set_source_files_properties(${options} tools/cli/arguments.cpp tools/completion/command.cpp PROPERTIES UNITY_GROUP options)

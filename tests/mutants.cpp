@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "protocols/catalog.hpp"
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/scenario/run.hpp"
 #include "tests/violated.hpp"
 

@@ -20,7 +20,6 @@ gate_labs() { ./faultline test -L '^labs$' -E "$of_project"; }
 gate_liveness() {
   ./faultline test -R '^recovery[.]known$' # it also builds the reference
   python3 -B tests/nemesis/every.py build/release/bin/simulate 1 3
-  python3 -B tests/nemesis/every.py build/release/bin/simulate 1 3 --edition 2
   JOBS=$(nproc) python3 -B tests/recovery/harmless.py build/release/bin/simulate
   python3 -B tests/recovery/compare.py build/release/bin 1 5000
 }

@@ -52,7 +52,7 @@ requirements:
 
 tests:
   - script:
-      - simulate run raft/partition --seed 7 | grep 'digest 202cff4315316a8f'
+      - simulate run raft/partition --seed 7 | grep 'digest 46d7276974eed871'
       - simulate sweep raft/partition --seeds 1..4 --jobs 2
       - simulate view raft/partition --seed 7 --screenshot run.png
 

@@ -5,8 +5,8 @@
 #include "playground/tools/commands.hpp"
 #include "playground/viewer/reasons.hpp"
 #include "playground/viewer/viewer.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/core/tree.hpp"
-#include "sim/scenario/json.hpp"
 #include "tools/host/modules/loader.hpp"
 #include "tools/host/os/terminal.hpp"
 

@@ -7,8 +7,8 @@
 
 #include "playground/page.hpp"
 #include "playground/viewer/recipe.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/core/tree.hpp"
-#include "sim/scenario/json.hpp"
 #include "tools/host/files/bundle.hpp"
 #include "viz/panels/inquiry.hpp"
 

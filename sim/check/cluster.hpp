@@ -74,8 +74,6 @@ class Cluster {
     if (!can_work && changed_->referee != nullptr) changed_->referee->note_apart();
     return can_work;
   }
-  /// Whether a patient claim must excuse two nodes. Always false for other claims.
-  bool cut_off(NodeId a, NodeId b) const { return is_patient() && !in_touch(a, b); }
   /// The state of a member. If the member is down, its state when it crashed. Of processes that have ended for good, only the
   /// last thousand keep theirs.
   [[gnu::always_inline]] const N& node(NodeId id) const {

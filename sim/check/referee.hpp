@@ -8,20 +8,18 @@
 
 namespace sim::check {
 
-/// The bound of a claim for the default settings, a few nodes and a fast network. The engine gives other runs the time that they
-/// need. A plain Duration in its place is exact.
+/// The time in which a system recovers with the default settings, a few nodes and a fast network. Beyond it the system is slow, and
+/// it is stuck only after a far longer time without progress. In return only the impossible is excused: see Cluster::in_touch().
+/// A plain Duration in its place is exact.
 struct Usual {
   static constexpr std::uint32_t kNodes = 5;
   Duration bound{};
   std::uint32_t nodes = kNodes;  ///< it is enough for a system of this size
-  bool patient = false;          ///< see patiently()
 
-  constexpr Usual up_to(std::uint32_t most_nodes) const { return {bound, most_nodes, patient}; }
+  constexpr Usual up_to(std::uint32_t most_nodes) const { return {bound, most_nodes}; }
 };
+constexpr Usual patiently(Duration bound) { return {bound}; }
 constexpr Usual usually(Duration bound) { return {bound}; }
-/// A claim that only asks whether the system recovers. Beyond this bound the system is slow, and it is stuck only after a far
-/// longer time without progress. In return only the impossible is excused: see Cluster::in_touch().
-constexpr Usual patiently(Duration bound) { return {.bound = bound, .patient = true}; }
 
 /// For messages about time.
 constexpr Duration in_whole_ms(Duration time) { return time / 1'000'000 * 1'000'000; }
@@ -43,7 +41,7 @@ class Referee {
   virtual void note_apart() = 0;
   /// See Cluster::at_rest().
   virtual bool at_rest() const = 0;
-  /// Whether the claim is judged as patiently() says.
+  /// Whether the claim has a Usual bound.
   virtual bool is_patient() const { return false; }
   /// See Cluster::report_backlog().
   virtual bool wants_backlog(Time /*now*/) const { return false; }

@@ -140,12 +140,7 @@ class Spec : public detail::SpecBase {
     info_.claims.back().usual = true;
     return *this;
   }
-  /// The same for a patient claim: see patiently().
-  Spec& in_time_patiently() {
-    in_time();
-    info_.claims.back().patient = true;
-    return *this;
-  }
+  Spec& in_time_patiently() { return in_time(); }
   /// Declares a conformance check that the node makes itself, with ctx.expect(name, ...). Reports treat it as an `always` claim.
   Spec& conformance(std::string_view name, std::string_view doc) {
     add_claim(name, ClaimKind::always, doc, {}, nullptr, {});
@@ -183,14 +178,12 @@ class Spec : public detail::SpecBase {
     add_claim(name, ClaimKind::eventually, doc, within, new Held(claim), {});
     return *this;
   }
-  /// The same with a bound that follows the scenario's settings, its size and the delays of the run: usually(5_s), or
-  /// patiently(5_s).
+  /// The same for a claim that only asks whether the system recovers: patiently(5_s).
   template <class Claim>
   Spec& eventually(std::string_view name, std::string_view doc, Claim claim, Usual within) {
     eventually(name, doc, std::move(claim), within.bound);
     info_.claims.back().usual = true;
     info_.claims.back().usual_nodes = within.nodes;
-    info_.claims.back().patient = within.patient;
     return *this;
   }
   /// An `eventually` claim that must also stay true. With an exact bound, it is never false again after that bound. With a usual

@@ -84,7 +84,6 @@ struct ClaimInfo {
   bool usual = false;    ///< its bound is a Usual one. Of an `always` claim: it asks Cluster::overdue(), and so is about time
   bool at_rest = false;  ///< eventually: it is also judged after the end of the run, when the clients have stopped
   std::uint32_t usual_nodes = Usual::kNodes;  ///< see Usual::nodes
-  bool patient = false;                       ///< see patiently()
   Duration stays{};                           ///< eventually: in the end it must be true for so long without a break
   Duration stay_step{};                       ///< meanwhile it is asked so often; 0: after every event
   bool per_request = false;                   ///< eventually: see Spec::leads_to()

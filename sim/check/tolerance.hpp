@@ -1,4 +1,4 @@
-// FaultTolerance: the fault model of a protocol. An edition of the nemesis, `"core": "tolerated"` and `shrink` stay within it.
+// FaultTolerance: the fault model of a protocol. The ready-made nemesis, `"core": "tolerated"` and `shrink` stay within it.
 // See Spec::tolerates().
 #pragma once
 

@@ -7,7 +7,7 @@
 
 namespace sim {
 
-/// 1234567 as "1,234,567". `cli::grouped` and `viz::grouped` are its released names.
+/// 1234567 as "1,234,567".
 std::string grouped(std::uint64_t number);
 
 enum class Digits : std::uint8_t { grouped, plain };

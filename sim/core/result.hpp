@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cassert>
+#include <concepts>
 #include <expected>
 #include <optional>
 #include <string>
@@ -28,6 +29,10 @@ class [[nodiscard]] Result : public std::expected<T, Error> {
  public:
   Result(T value) : Expected(std::in_place, std::move(value)) {}      // NOLINT(google-explicit-constructor)
   Result(Error error) : Expected(std::unexpect, std::move(error)) {}  // NOLINT(google-explicit-constructor)
+  template <std::same_as<std::unexpected<Error>> Unexpected>
+  Result(Unexpected error) : Expected(std::move(error)) {}  // NOLINT(google-explicit-constructor)
+  template <std::same_as<Expected> Plain>
+  Result(Plain plain) : Expected(std::move(plain)) {}  // NOLINT(google-explicit-constructor)
 
   bool ok() const { return this->has_value(); }
 
@@ -58,6 +63,10 @@ class [[nodiscard]] Result<void> : public std::expected<void, Error> {
  public:
   Result() = default;
   Result(Error error) : expected(std::unexpect, std::move(error)) {}  // NOLINT(google-explicit-constructor)
+  template <std::same_as<std::unexpected<Error>> Unexpected>
+  Result(Unexpected error) : expected(std::move(error)) {}  // NOLINT(google-explicit-constructor)
+  template <std::same_as<std::expected<void, Error>> Plain>
+  Result(Plain plain) : expected(std::move(plain)) {}  // NOLINT(google-explicit-constructor)
 
   bool ok() const { return has_value(); }
 

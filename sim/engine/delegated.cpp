@@ -54,6 +54,7 @@ void FaultInjector::strike_trap(std::uint32_t number, NodeId id) {
   } else if (fault.kind == FaultKind::kill) {
     for (const NodeId node : armed) {
       if (kill(node, number)) planned.hit.push_back(node);
+      hold(number, node);
     }
   } else {
     planned.hit = {id};

@@ -125,7 +125,7 @@ struct Fault {
   bool is_delegated() const { return trap || kind == FaultKind::segment || (kind == FaultKind::disk && effect == DiskEffect::eio); }
 };
 
-/// A fault without a trap, a pattern, a cue and a new address has the digest of its other fields, which released runs contain.
+/// Optional fields count only if they are set, so a new one changes no run that does not use it.
 void hash_into(Digest& d, const Fault& fault);
 
 }  // namespace sim

@@ -36,13 +36,14 @@ std::vector<NodeId> FaultBook::ailed_by(std::uint32_t number, const Topology& to
   const InjectedFault& planned = planned_[number];
   if (!planned.active) return {};
   std::vector<NodeId> out = planned.hit;
+  const auto holds = [&](NodeId id, std::uint32_t by) { return by == number || std::ranges::contains(planned.held, id); };
   switch (planned.fault.kind) {
     case FaultKind::crash:
     case FaultKind::kill:
-      std::erase_if(out, [&](NodeId id) { return topology[id].up || topology[id].down_by != number; });
+      std::erase_if(out, [&](NodeId id) { return topology[id].up || !holds(id, topology[id].down_by); });
       return out;
     case FaultKind::pause:
-      std::erase_if(out, [&](NodeId id) { return !topology[id].paused() || topology[id].paused_by != number; });
+      std::erase_if(out, [&](NodeId id) { return !topology[id].paused() || !holds(id, topology[id].paused_by); });
       return out;
     case FaultKind::partition:
     case FaultKind::clog:
@@ -69,6 +70,13 @@ std::vector<NodeId> FaultBook::ailed_by(std::uint32_t number, const Topology& to
     case FaultKind::core: break;
   }
   return {};
+}
+
+std::optional<std::uint32_t> FaultBook::holder(NodeId id, Hold how) const {
+  for (const std::uint32_t number : active_) {
+    if (hold_of(planned_[number].fault.kind) == how && std::ranges::contains(planned_[number].held, id)) return number;
+  }
+  return std::nullopt;
 }
 
 void FaultBook::set_active(std::uint32_t number, bool active) {

@@ -25,6 +25,16 @@ constexpr bool takes_event(FaultKind kind) {
   return kind == FaultKind::fire || kind == FaultKind::deliver || kind == FaultKind::drop;
 }
 
+/// The state in which a fault keeps its nodes. The effects of other kinds add up, so each end can undo its own part.
+enum class Hold : std::uint8_t { none, down, paused, twinned };
+
+constexpr Hold hold_of(FaultKind kind) {
+  using enum FaultKind;
+  if (kind == crash || kind == kill || kind == stop || kind == upgrade) return Hold::down;
+  if (kind == pause) return Hold::paused;
+  return kind == twin ? Hold::twinned : Hold::none;
+}
+
 /// The program of nodes after an upgrade.
 struct Version {
   NodeBox node;      ///< each node begins as a copy of this
@@ -44,6 +54,9 @@ struct InjectedFault {
   std::optional<NodeId> struck_in{};
   std::optional<NodeId> cued_by{};  ///< the node that gave its cue
   std::string taken{};              ///< the name of the timer or message that it took
+  std::vector<NodeId> held{};       ///< those of `hit` that it keeps in the state of hold_of()
+  std::vector<NodeId> overlapped{};  ///< those of `hit` that another fault had brought down or into that state
+  std::vector<NodeId> outlasting{};  ///< those of `hit` that another fault kept in that state when this one ended
 };
 
 /// Faults are numbered from 0 in the order in which they were planned. None is ever deleted.
@@ -63,6 +76,8 @@ class FaultBook {
   /// The nodes that a fault still affects. Empty if it has not begun, has ended, was repaired by another, or has only an
   /// immediate effect.
   std::vector<NodeId> ailed_by(std::uint32_t number, const Topology& topology) const;
+  /// An active fault that keeps the node in that state.
+  std::optional<std::uint32_t> holder(NodeId id, Hold how) const;
   /// Whether one of the two nodes is slow, or has a wrong clock.
   bool disturbs(NodeId a, NodeId b) const;
   /// The latest fault that filled the disk of this host, or kNoFault.

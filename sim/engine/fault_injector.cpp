@@ -112,6 +112,8 @@ void FaultInjector::begin(std::uint32_t number) {
   planned.absent = absent_nodes(*topology_, fault);
   planned.hit.clear();
   planned.hosts.clear();
+  planned.held.clear();
+  planned.overlapped.clear();
   if (fault.ends_previous) end_earlier_links(number);
   book_->set_active(number, true);
   if (fault.new_address) {
@@ -122,6 +124,12 @@ void FaultInjector::begin(std::uint32_t number) {
     return delegate(aimed);
   }
   const auto each = [&](auto&& act) { begin_on_processes(number, aimed, act); };
+  const auto hold_each = [&](auto&& act) {
+    each(act);
+    for (const NodeId one : aimed) {
+      for (const NodeId id : topology_->nodes_of((*topology_)[one].process)) hold(number, id);
+    }
+  };
   switch (fault.kind) {
     case FaultKind::crash:
       if (fault.in_save) return each([&](NodeId id) { return set_trap(id, number); });
@@ -134,26 +142,34 @@ void FaultInjector::begin(std::uint32_t number) {
     case FaultKind::fire:
     case FaultKind::deliver:
     case FaultKind::drop: planned.others = resolve(fault.others); return take_events(*stage_, planned, aimed);
-    case FaultKind::kill: return each([&](NodeId id) { return kill(id, number); });
-    case FaultKind::restart: return each([&](NodeId id) { return restart_node(*stage_, id); });
-    case FaultKind::pause: return each([&](NodeId id) { return pause_node(*stage_, id, number); });
-    case FaultKind::resume: return each([&](NodeId id) { return resume(id); });
+    case FaultKind::kill: return hold_each([&](NodeId id) { return kill(id, number); });
+    case FaultKind::restart:
+      return each([&](NodeId id) {
+        release(id, Hold::down);
+        return restart(id);
+      });
+    case FaultKind::pause: return hold_each([&](NodeId id) { return pause_node(*stage_, id, number); });
+    case FaultKind::resume:
+      return each([&](NodeId id) {
+        release(id, Hold::paused);
+        return resume(id);
+      });
     case FaultKind::slow:
       return each([&](NodeId id) {
         change(id).waiting_line().change_cost(fault.delay);
         return true;
       });
     case FaultKind::stop:
-      return each([&](NodeId id) {
+      return hold_each([&](NodeId id) {
         if ((*topology_)[id].process == id) ask_to_stop(*stage_, id, id, fault.delay);
         return (*topology_)[id].up;
       });
-    case FaultKind::upgrade: return each([&](NodeId id) { return install(*planned.version, id, fault.delay); });
+    case FaultKind::upgrade: return hold_each([&](NodeId id) { return install(*planned.version, id, fault.delay); });
     case FaultKind::spawn: return spawn_more(fault.target.system, fault.count, planned.hit);
     case FaultKind::retire:
     case FaultKind::replace: return retire(fault, aimed, planned.hit);
     case FaultKind::transfer: return transfer(number, aimed);
-    case FaultKind::twin: return each([&](NodeId id) { return start_twin(id); });
+    case FaultKind::twin: return hold_each([&](NodeId id) { return start_twin(id); });
     case FaultKind::heal: return topology_->network().calm_all();
     case FaultKind::core: planned.hit = aimed; return heal_core(aimed);
     case FaultKind::preempt:
@@ -202,7 +218,7 @@ void FaultInjector::begin_on_hosts(std::uint32_t number, const std::vector<NodeI
   const Fault& fault = planned.fault;
   for (const HostId id : topology_->hosts_of(aimed)) {
     if (fault.kind == FaultKind::crash) {
-      power_off(*stage_, id, number, fault.wipe, planned.hit);
+      cut_power(number, id, fault.wipe);
       continue;
     }
     planned.hosts.push_back(id);
@@ -240,7 +256,7 @@ bool FaultInjector::still_strikes(const Event& event) const {
 void FaultInjector::strike(std::uint32_t number, NodeId id) {
   if ((*book_)[number].fault.trap) return strike_trap(number, id);
   std::vector<NodeId>& hit = book_->change(number).hit;
-  power_off(*stage_, (*topology_)[id].host, number, (*book_)[number].fault.wipe, hit);
+  cut_power(number, (*topology_)[id].host, (*book_)[number].fault.wipe);
   std::sort(hit.begin(), hit.end());
   hit.erase(std::unique(hit.begin(), hit.end()), hit.end());
 }
@@ -302,19 +318,6 @@ void FaultInjector::spawn_more(const std::string& group, std::uint32_t count, st
   }
 }
 
-// A node that is added to a host without power starts when the crash ends.
-void FaultInjector::share_outage(NodeId added) {
-  const HostId host = (*topology_)[added].host;
-  if (!topology_->host(host).down) return;
-  for (std::uint32_t number = 0; number < book_->size(); ++number) {
-    const InjectedFault& planned = (*book_)[number];
-    if (!planned.active || planned.fault.kind != FaultKind::crash) continue;
-    if (!contains<HostId>(topology_->hosts_of(planned.hit), host)) continue;
-    power_off(*stage_, host, number, false, book_->change(number).hit);
-    return;
-  }
-}
-
 // If `to` means several nodes, as a role can, the successor is the first that is not asked itself.
 void FaultInjector::transfer(std::uint32_t number, const std::vector<NodeId>& aimed) {
   InjectedFault& planned = book_->change(number);
@@ -364,6 +367,10 @@ void FaultInjector::end(std::uint32_t number) {
   InjectedFault& planned = book_->change(number);
   book_->set_active(number, false);
   if (planned.fault.is_delegated()) delegate(planned.hit);
+  const Hold how = hold_of(planned.fault.kind);
+  planned.outlasting = planned.held;
+  std::erase_if(planned.outlasting, [&](NodeId id) { return !book_->holder(id, how); });
+  if (planned.fault.kind == FaultKind::crash) restore_power(number);
   for (const NodeId id : planned.hit) mend_node(number, id);
   for (const HostId id : planned.hosts) mend_host(number, id);
   topology_->network().calm(number);
@@ -376,17 +383,19 @@ void FaultInjector::mend_node(std::uint32_t number, NodeId id) {
     case FaultKind::crash:
     case FaultKind::kill:
       if (node.trap == number) change(id).trap = kNoFault;
-      if (!(*topology_)[id].up && (*topology_)[id].down_by == number) restart_node(*stage_, id);
+      if (!(*topology_)[id].up && (*topology_)[id].down_by == number) restart_unless_held(id);
       break;
     case FaultKind::stop:
     case FaultKind::upgrade:
-      if (!node.up && node.down_by == kNoFault) restart_node(*stage_, id);
+      if (!node.up && (node.down_by == kNoFault || node.down_by == number)) restart_unless_held(id);
       break;
     case FaultKind::pause:
-      if (node.paused_by == number) resume(id);
+      if (node.paused_by == number) resume_unless_held(id);
       break;
     case FaultKind::slow: change(id).waiting_line().change_cost(Duration{} - fault.delay); break;  // the line empties by itself
-    case FaultKind::twin: end_twin(id); break;
+    case FaultKind::twin:
+      if (!book_->holder(id, Hold::twinned)) end_twin(id);
+      break;
     case FaultKind::partition:
     case FaultKind::clog:
     case FaultKind::link:
@@ -441,7 +450,7 @@ void FaultInjector::mend_disk(std::uint32_t number, HostId id) {
                                        .incarnation = s.incarnation,
                                        .kind = EventKind::sync});
     }
-    if (fault.effect == DiskEffect::full && !s.up && s.down_by == number) restart_node(*stage_, node);
+    if (fault.effect == DiskEffect::full && !s.up && s.down_by == number) restart_unless_held(node);
   }
 }
 
@@ -450,6 +459,7 @@ void FaultInjector::heal_core(std::span<const NodeId> core) {
   const std::vector<HostId> hosts = topology_->hosts_of(core);
   const auto in_core = [&](NodeId id) { return contains(core, (*topology_)[id].process); };
   const auto of_core = [&](HostId id) { return contains<HostId>(hosts, id); };
+  for (const std::uint32_t number : book_->active()) std::erase_if(book_->change(number).held, in_core);
   for (std::uint32_t number = 0; number < book_->size(); ++number) {
     if (!(*book_)[number].active || (*book_)[number].fault.kind == FaultKind::core) continue;
     InjectedFault& planned = book_->change(number);

@@ -50,7 +50,6 @@ class FaultInjector {
   bool destroy_data(const Fault& fault, NodeId id);
   bool install(const Version& version, NodeId id, Duration grace);
   void spawn_more(const std::string& group, std::uint32_t count, std::vector<NodeId>& hit);
-  void share_outage(NodeId added);
   void transfer(std::uint32_t number, const std::vector<NodeId>& aimed);
   void retire(const Fault& fault, std::span<const NodeId> aimed, std::vector<NodeId>& hit);
   bool resume(NodeId id);
@@ -64,6 +63,19 @@ class FaultInjector {
   void end_earlier_links(std::uint32_t number);
   void end_twin(NodeId original);
   void heal_core(std::span<const NodeId> core);
+
+  // Faults that meet at one node: fault_overlaps.cpp.
+  /// After the fault has acted on the node, or has found it in its state already.
+  void hold(std::uint32_t number, NodeId id);
+  /// No fault keeps the node in that state any more.
+  void release(NodeId id, Hold how);
+  void cut_power(std::uint32_t number, HostId host, bool wipe);
+  void restore_power(std::uint32_t number);
+  bool cuts_power(std::uint32_t number, HostId host) const;
+  void share_outage(NodeId added);
+  bool restart(NodeId id);
+  void restart_unless_held(NodeId id);
+  void resume_unless_held(NodeId id);
 
   Stage* stage_;
   Topology* topology_;

@@ -155,10 +155,12 @@ bool lacks_successor(const InjectedFault& planned) {
   return planned.fault.kind == FaultKind::transfer && !planned.fault.others.empty() && planned.others.empty();
 }
 
-std::string effect_text(const InjectedFault& planned, const Directory& directory, const Step& step) {
+// `hit`: the nodes to name.
+std::string effect_text(const InjectedFault& planned, const std::vector<NodeId>& hit, const Directory& directory,
+                        const Step& step) {
   const Fault& fault = planned.fault;
   const bool ends = step.fault_ends;
-  std::string who = names_text(planned.hit, directory);
+  std::string who = names_text(hit, directory);
   if (who.empty() && fault.kind != FaultKind::heal) {
     if (names_event(fault)) return enum_name(fault.kind) + ": no " + pattern_text(*fault.only, "event") + " is pending";
     if (lacks_successor(planned)) return "transfer: nobody to hand over to";
@@ -203,10 +205,21 @@ std::string effect_text(const InjectedFault& planned, const Directory& directory
   return {};
 }
 
+std::string outlasted_end_text(const InjectedFault& planned, const Directory& directory, const Step& step) {
+  std::vector<NodeId> mended = planned.hit;
+  std::erase_if(mended, [&](NodeId id) { return std::ranges::contains(planned.outlasting, id); });
+  const std::string kind = enum_name(planned.fault.kind);
+  const Hold how = hold_of(planned.fault.kind);
+  const char* const state = how == Hold::down ? "down" : how == Hold::paused ? "paused" : "twinned";
+  return (mended.empty() ? "the " + kind + " ends" : effect_text(planned, mended, directory, step)) + ", but " +
+         names_text(planned.outlasting, directory) + (planned.outlasting.size() == 1 ? " stays " : " stay ") + state;
+}
+
 }  // namespace
 
 std::string fault_text(const InjectedFault& planned, const Directory& directory, const Step& step) {
-  std::string out = effect_text(planned, directory, step);
+  if (step.fault_ends && !planned.outlasting.empty()) return outlasted_end_text(planned, directory, step);
+  std::string out = effect_text(planned, planned.hit, directory, step);
   const bool starts = step.fault_ends || planned.fault.kind == FaultKind::restart;
   if (planned.fault.new_address && starts && !planned.hit.empty() && !out.empty()) out += " at another address";
   const std::optional<Cue>& cue = planned.fault.cue;

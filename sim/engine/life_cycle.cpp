@@ -62,6 +62,19 @@ void record_birth(Stage& stage, NodeId id, NodeId by) {
 
 // ---- down and up again ----------------------------------------------------------------------------------------------
 
+void lose_unsynced_writes(Stage& stage, NodeId id) {
+  NodeSlot& s = stage.topology.change(id);
+  s.disk.crash(s.disk_luck);
+  tell_file_system(stage, id, DiskNews::power_lost);
+}
+
+void wipe_disk(Stage& stage, NodeId id) {
+  NodeSlot& s = stage.topology.change(id);
+  if (s.launch && s.launch->volume_moves) return;
+  s.disk.wipe();
+  s.wiped = true;
+}
+
 bool halt_node(Stage& stage, NodeId id, std::uint32_t by_fault, bool power_loss) {
   if (!stage.topology[id].up) return false;
   NodeSlot& s = stage.topology.change(id);
@@ -80,8 +93,7 @@ bool halt_node(Stage& stage, NodeId id, std::uint32_t by_fault, bool power_loss)
     if (!s.line->needed(stage.now)) s.line = {};
   }
   if (power_loss) {
-    s.disk.crash(s.disk_luck);
-    tell_file_system(stage, id, DiskNews::power_lost);
+    lose_unsynced_writes(stage, id);
   } else if (stage.topology.host(s.host).disk.lies > 0) {
     s.disk.pretend_sync(s.disk.written());
   } else {
@@ -159,10 +171,7 @@ bool power_off(Stage& stage, HostId id, std::uint32_t by_fault, bool wipe, std::
   for (const NodeId node : topology.nodes_on(id)) {
     if (!halt_node(stage, node, by_fault, true)) continue;
     hit.push_back(node);
-    NodeSlot& s = topology.change(node);
-    if (!wipe || (s.launch && s.launch->volume_moves)) continue;
-    s.disk.wipe();
-    s.wiped = true;
+    if (wipe) wipe_disk(stage, node);
   }
   for (const HostId machine : std::vector<HostId>(topology.host(id).machines)) power_off(stage, machine, by_fault, wipe, hit);
   const bool is_machine = topology.host(id).keeper.has_value();

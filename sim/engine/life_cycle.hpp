@@ -16,6 +16,9 @@ void record_birth(Stage& stage, NodeId id, NodeId by);
 /// only the process ends, the operating system still has them. The state stays readable for claims and reports. False: the node
 /// was already down.
 bool halt_node(Stage& stage, NodeId id, std::uint32_t by_fault, bool power_loss);
+/// What a power loss does to the disk of a node that is down.
+void lose_unsynced_writes(Stage& stage, NodeId id);
+void wipe_disk(Stage& stage, NodeId id);
 /// A node of the scenario that is down starts again. False: it was up, or it has ended for good.
 bool restart_node(Stage& stage, NodeId id);
 

@@ -1,5 +1,6 @@
 // The path of every event: from the queue to the handler, and its messages and timers back into the queue. This file is compiled
 // by itself, and what is rare is in other files. So the compiler spends all its inlining here.
+#include <algorithm>
 #include <utility>
 
 #include "sim/engine/fault_injector.hpp"
@@ -295,7 +296,9 @@ bool World::on_fault(const Event& event) {
     case FaultPhase::ends: injector.end(number); break;
     case FaultPhase::strikes: injector.strike(number, event.to); break;
   }
-  for (const NodeId id : faults_[number].hit) trace_.add(index(id));
+  for (const NodeId id : faults_[number].hit) {
+    if (!std::ranges::contains(faults_[number].overlapped, id)) trace_.add(index(id));  // the others have not changed
+  }
   if (watched()) injector.record(number);
   transport_.release(stage_);  // after the fault's own record
   if (faults_[number].fault.entry == requested::kEntry) requested::announce(stage_, faults_, number);

@@ -115,7 +115,7 @@ const Link& Network::link(NodeId from, NodeId to) const {
   if (!exceptions_.empty()) {
     if (const Link* own = exceptions_.find(index(from), index(to)); own != nullptr) return *own;
     const Link* of_processes = processes_.empty() ? nullptr : exceptions_.find(index(process_of(from)), index(process_of(to)));
-    if (of_processes != nullptr && of_processes->loss >= Ratio::one()) return *of_processes;
+    if (of_processes != nullptr) return *of_processes;
     const auto like = [&](NodeId id) { return site_of(host_of(id)) == nullptr ? id : site_of(host_of(id))->like; };
     const Link* of_sites = like(from) == like(to) ? nullptr : exceptions_.find(index(like(from)), index(like(to)));
     if (of_sites != nullptr) return *of_sites;

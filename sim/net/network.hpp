@@ -189,7 +189,7 @@ class Network {
 
   /// Sets the host of a node. By default, each node has its own host with the same number.
   void put_node(NodeId node, HostId host);
-  /// A node that has joined a process has the dead links of that process.
+  /// A node that has joined a process has the links of that process.
   void put_into_process(NodeId node, NodeId process);
   /// Sets the place of a host.
   void put_host(HostId host, Place place);

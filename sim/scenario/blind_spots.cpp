@@ -53,21 +53,6 @@ std::size_t claims_left_out(const Scenario& scenario) {
   return names.size();
 }
 
-/// A link is that of two nodes. The nodes that they run inside themselves share it only if it is dead: released seeds depend on
-/// that.
-void add_links_of_inner_nodes(const Scenario& scenario, check::Caveats& caveats) {
-  for (const SystemPlan& system : scenario.systems) {
-    const auto is_own = [&](const LinkPlan& plan) {
-      const bool among =
-          std::ranges::binary_search(system.members, plan.from) && std::ranges::binary_search(system.members, plan.to);
-      return among && plan.link.loss < Ratio::one();
-    };
-    if (system.protocol->starts == nullptr || std::ranges::none_of(scenario.links, is_own)) continue;
-    for (const std::string& inner : system.protocol->starts(system.config))
-      caveats.add_assumed({.what = "the " + inner + " inside " + system.name + R"( has the standard links, not those of "links")"});
-  }
-}
-
 /// The faults that would outlast the end of all faults, even from their earliest beginning.
 void add_faults_cut_short(const Scenario& scenario, check::Caveats& caveats) {
   if (scenario.faults_stop >= scenario.duration || !scenario.plan.cores.empty()) return;
@@ -103,7 +88,6 @@ check::Caveats caveats_of(const Scenario& scenario) {
   for (const std::string& claim : scenario.skipped) out.add_not_checked({.what = claim, .why = R"(in the scenario's "skip")"});
   add_faults_cut_short(scenario, out);
   add_early_timers(scenario, out);
-  add_links_of_inner_nodes(scenario, out);
   add_clients_behind_proxies(scenario, out);
   // A scenario without clients has no claims about them, but it may name them.
   if (scenario.clients.empty() && scenario.asks_for("clients.progress"))

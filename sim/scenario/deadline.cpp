@@ -5,7 +5,7 @@
 #include <span>
 #include <utility>
 
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace sim {
@@ -122,11 +122,6 @@ class Scope {
 
 }  // namespace
 
-void Deadline::be_patient() {
-  is_patient_ = scenario_->liveness != LivenessRule::scaled;
-  has_patience_ = is_patient_;
-}
-
 void Deadline::ask_only_for_recovery() {
   stated_.reset();
   only_recovery_ = true;
@@ -134,7 +129,7 @@ void Deadline::ask_only_for_recovery() {
 }
 
 void Deadline::restrict_to(std::vector<std::uint32_t> groups) {
-  if (scenario_->liveness == LivenessRule::scaled || groups == groups_) return;
+  if (groups == groups_) return;
   groups_ = std::move(groups);
   limit_.reset();
 }

@@ -2,8 +2,8 @@
 //
 // A stated bound is exact. Beyond a usual bound a system is late, and a copy of the run shows whether it is slow or stuck
 // (judges/overtime.hpp). It is not stuck before the limit of that bound, which grows with what the scenario makes slower and does
-// not count the time in which something was held back. A patient claim waits far longer, and begins again whenever its backlog
-// shrinks.
+// not count the time in which something was held back. Where a copy is affordable it waits far longer, and begins again
+// whenever the backlog shrinks.
 #pragma once
 
 #include <cstdint>
@@ -38,8 +38,8 @@ class Deadline final : public check::Referee {
   /// The same, as if no patience were left.
   bool is_past_limit(const View& view, Time until, Duration waited, Duration usual, std::int64_t factor = 1) const;
 
-  /// The claim is a patient one, unless the scenario's rule knows none.
-  void be_patient();
+  /// The claim has a usual bound, even if the scenario states another.
+  void be_patient() { is_patient_ = has_patience_ = true; }
   /// From now on no bound is exact, and the wait is patient.
   void ask_only_for_recovery();
   /// Patience counts from the beginning of a copy of the run. Before that, it never runs out.

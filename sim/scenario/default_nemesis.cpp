@@ -4,10 +4,8 @@
 #include <cassert>
 #include <map>
 
-#include "sim/core/scan.hpp"
 #include "sim/core/tree.hpp"
 #include "sim/scenario/fault_classes.hpp"
-#include "sim/scenario/final_reads.hpp"
 #include "sim/scenario/read_twins.hpp"
 #include "sim/scenario/tolerances.hpp"
 
@@ -17,14 +15,8 @@ namespace {
 
 using check::FaultClass;
 
-// The name of an edition stands for these lines of "not checked" too.
+// "default" stands for these lines of "not checked" too.
 constexpr std::string_view kNotTolerated = "faults not tolerated by ";
-constexpr std::string_view kNoFaultLasts = "crashes and partitions that last for good: they need edition 2 of the nemesis";
-constexpr std::string_view kNoClusterMix = "faults that aim at a leader and its successors: they need edition 2 of the nemesis";
-constexpr std::string_view kNoFinalReads = R"(replicas that no client has read: they need "final_reads", or edition 2)";
-constexpr std::string_view kAnyFaultLasts =
-    R"(whether the system tolerates the faults that "core": "majority" leaves for good. They can keep a correct system stuck; )"
-    R"("core": "tolerated" leaves only tolerated ones)";
 
 void append_listed(std::string& list, const std::string& item) { list.append(list.empty() ? "" : ", ").append(item); }
 
@@ -84,21 +76,16 @@ void spare_settings_of_core(Scenario& scenario, const std::vector<FaultModel>& m
   }
 }
 
-/// The fault model governs the core too. Edition 1 must keep its runs, and so can only say that it does not.
-void restrict_core(Scenario& scenario, Edition edition) {
+/// The fault model governs the core too.
+void restrict_core(Scenario& scenario) {
   if (tree::text(scenario.source, "core") != "majority") return;
-  if (edition == Edition::first) {
-    note_left_out(scenario, std::string(kAnyFaultLasts));
-    return;
-  }
   tree::put(scenario.source, "core", "tolerated");
-  note_left_out(scenario, R"("core": "majority": with edition 2 of the nemesis, only tolerated faults stay)");
+  note_left_out(scenario, R"("core": "majority": with the ready-made nemesis, only tolerated faults stay)");
 }
 
 /// By system. The scenario's own lasting faults and twins may already be all that a system tolerates, so the nemesis adds none.
-std::vector<LastingTolerance> lasting_faults_to_add(Scenario& scenario, Edition edition) {
+std::vector<LastingTolerance> lasting_faults_to_add(Scenario& scenario) {
   std::vector<LastingTolerance> lasting(scenario.systems.size());
-  if (edition == Edition::first) return lasting;
   const auto takes_node = [](const PlannedFault& planned) { return planned.forever || planned.fault.kind == FaultKind::twin; };
   if (std::ranges::none_of(scenario.plan.faults, takes_node)) return lasting_tolerances_of(scenario);
   note_left_out(scenario, "further lasting faults and twins: the scenario has its own");
@@ -111,9 +98,9 @@ void add_core(Scenario& scenario, const Value& nemesis) {
     tree::put(scenario.source, "core", "tolerated");
 }
 
-std::vector<FaultModel> fault_models(Scenario& scenario, Edition edition) {
+std::vector<FaultModel> fault_models(Scenario& scenario) {
   const std::vector<check::FaultTolerance> passing = tolerances_of(scenario);
-  const std::vector<LastingTolerance> lasting = lasting_faults_to_add(scenario, edition);
+  const std::vector<LastingTolerance> lasting = lasting_faults_to_add(scenario);
   std::vector<FaultModel> models;
   for (std::size_t i = 0; i < passing.size(); ++i) {
     FaultModel& model = models.emplace_back(FaultModel{.passing = passing[i], .lasting = lasting[i]});
@@ -131,20 +118,17 @@ std::vector<FaultModel> fault_models(Scenario& scenario, Edition edition) {
   return models;
 }
 
-std::optional<Value> nemesis_for_protocols(Scenario& scenario, Edition edition, Errors& errors) {
-  const std::vector<FaultModel> models = fault_models(scenario, edition);
-  Value nemesis = nemesis_within(scenario, models, edition);
+std::optional<Value> nemesis_for_protocols(Scenario& scenario, Errors& errors) {
+  const std::vector<FaultModel> models = fault_models(scenario);
+  Value nemesis = nemesis_within(scenario, models);
   if (tree::items(nemesis, "mix").empty()) {
-    const std::string name = edition == Edition::first ? R"("default")" : "an edition";
-    errors.push_back({"/nemesis", name + R"( needs a system that keeps running and tolerates a fault; give "every" and "mix")"});
+    errors.push_back({"/nemesis", R"("default" needs a system that keeps running and tolerates a fault; give "every" and "mix")"});
     return std::nullopt;
   }
   std::vector<std::string> untolerated;
   for (const FaultModel& model : models)
     append_lasting(untolerated.emplace_back(beyond(model.passing, scenario.faults_stop - Time{})), model.lasting, scenario);
   note_untolerated(scenario, untolerated);
-  if (edition == Edition::first && !tree::has(scenario.source, "core") && !states_tolerance(scenario.source))
-    note_left_out(scenario, std::string(kNoFaultLasts));
   add_swarm_of_settings(scenario, models);
   add_core(scenario, nemesis);
   if (tree::text(scenario.source, "core") == "tolerated") spare_settings_of_core(scenario, models);
@@ -156,18 +140,8 @@ bool is_real_server(const SystemPlan& system) {
   return system.protocol->traits.has_real_files && !system.members.empty() && !is_job;
 }
 
-bool can_add_final_reads(const Scenario& scenario) {
-  return !tree::has(scenario.source, "final_reads") && !final_readers(scenario).empty();
-}
-
-/// Edition 1 treats a cluster as so many single servers, and so misses most bugs of replication.
-void note_untested_replication(Scenario& scenario) {
-  note_left_out(scenario, std::string(kNoClusterMix));
-  if (can_add_final_reads(scenario)) note_left_out(scenario, std::string(kNoFinalReads));
-}
-
-Value nemesis_for_real_servers(Scenario& scenario, Edition edition) {
-  const std::vector<LastingTolerance> lasting = lasting_faults_to_add(scenario, edition);
+Value nemesis_for_real_servers(Scenario& scenario) {
+  const std::vector<LastingTolerance> lasting = lasting_faults_to_add(scenario);
   std::vector<Servers> systems;
   std::vector<std::string> untolerated(lasting.size());
   for (std::size_t i = 0; i < lasting.size(); ++i) {
@@ -180,23 +154,19 @@ Value nemesis_for_real_servers(Scenario& scenario, Edition edition) {
     append_lasting(untolerated[i], lasting[i], scenario);
   }
   note_untolerated(scenario, untolerated);
-  if (edition == Edition::first && std::ranges::any_of(systems, &Servers::is_cluster)) note_untested_replication(scenario);
   const Duration stop = scenario.faults_stop - Time{};
   const ServerTiming timing{.begin = std::min(2_s, stop / 10), .stop = stop, .latency = scenario.network.latency.usual()};
-  Value nemesis = nemesis_for_servers(systems, timing, edition);
+  Value nemesis = nemesis_for_servers(systems, timing);
   add_core(scenario, nemesis);
-  if (edition == Edition::second && can_add_final_reads(scenario)) tree::put(scenario.source, "final_reads", true);
   return nemesis;
 }
 
 }  // namespace
 
-std::optional<Value> nemesis_of_edition(Edition edition, Scenario& scenario, std::vector<Error>& errors) {
-  restrict_core(scenario, edition);
-  if (edition == Edition::first && states_tolerance(scenario.source))
-    note_left_out(scenario, R"(the lasting faults and twins of "tolerates": they need edition 2 of the nemesis)");
-  if (std::ranges::any_of(scenario.systems, is_real_server)) return nemesis_for_real_servers(scenario, edition);
-  return nemesis_for_protocols(scenario, edition, errors);
+std::optional<Value> default_nemesis(Scenario& scenario, std::vector<Error>& errors) {
+  restrict_core(scenario);
+  if (std::ranges::any_of(scenario.systems, is_real_server)) return nemesis_for_real_servers(scenario);
+  return nemesis_for_protocols(scenario, errors);
 }
 
 void begin_no_earlier(Value& nemesis, Duration begin) {
@@ -222,19 +192,17 @@ Value with_nemesis_by_name(const Scenario& scenario) {
   const auto means_the_same = [&](const Value& document) {
     const Loaded loaded = load_scenario(document, *scenario.registry);
     const auto is_equal = [&](const char* key) { return tree::at(loaded.scenario->source, key) == tree::at(scenario.source, key); };
-    return loaded.scenario && is_equal("nemesis") && is_equal("swarm");
+    return loaded.scenario && is_equal("nemesis") && is_equal("swarm") && is_equal("core");
   };
   Value named = scenario.source;
   tree::put(named, "nemesis", "default");
   Value::List& notes = tree::list_at(named, "not_simulated");
-  std::erase_if(notes, [](const Value& line) {
-    return scan::starts_with_any(tree::text(line, ""),
-                                 {kNotTolerated, kNoFaultLasts, kNoClusterMix, kNoFinalReads, kAnyFaultLasts});
-  });
+  std::erase_if(notes, [](const Value& line) { return tree::text(line, "").starts_with(kNotTolerated); });
   if (notes.empty()) tree::erase(named, "not_simulated");
-  Value without_swarm = named;
-  tree::erase(without_swarm, "swarm");
-  if (means_the_same(without_swarm)) return without_swarm;
+  Value bare = named;
+  tree::erase(bare, "swarm");
+  tree::erase(bare, "core");
+  if (means_the_same(bare)) return bare;
   return means_the_same(named) ? named : scenario.source;
 }
 

@@ -1,4 +1,4 @@
-// The editions of the nemesis. Real servers get the mix of `simulate test`, and simulated systems the faults that they tolerate.
+// The ready-made nemesis. Real servers get the mix of `simulate test`, and simulated systems the faults that they tolerate.
 #pragma once
 
 #include <optional>
@@ -10,9 +10,9 @@
 
 namespace sim::reading {
 
-/// The member "nemesis" for which an edition stands. The systems, clients, hosts, times and faults of the scenario are read
-/// already. Its document gets what goes with the nemesis: remarks, a swarm of settings, a core and final reads.
-std::optional<Value> nemesis_of_edition(Edition edition, Scenario& scenario, std::vector<Error>& errors);
+/// The member "nemesis" for which "default" stands. The systems, clients, hosts, times and faults of the scenario are read
+/// already. Its document gets what goes with the nemesis: remarks, a swarm of settings and a core.
+std::optional<Value> default_nemesis(Scenario& scenario, std::vector<Error>& errors);
 
 /// Moves all faults of such a member that would begin sooner to that time.
 void begin_no_earlier(Value& nemesis, Duration begin);

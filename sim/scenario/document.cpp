@@ -2,10 +2,10 @@
 #include <algorithm>
 #include <charconv>
 
+#include "sim/core/parse_json.hpp"
 #include "sim/core/tree.hpp"
 #include "sim/core/utf8.hpp"
 #include "sim/core/words.hpp"
-#include "sim/scenario/json.hpp"
 #include "sim/scenario/lenient_json.hpp"
 #include "sim/scenario/scenario.hpp"
 

@@ -40,7 +40,10 @@ std::map<std::string, std::string> replaced_roles(const Scenario& scenario) {
 
 void read_final_reads(Scenario& scenario, Errors& errors) {
   const Value* stated = scenario.source.find("final_reads");
-  if (stated == nullptr) return;
+  if (stated == nullptr) {
+    scenario.final_reads = errors.empty() && scenario.faults_stop < scenario.duration && !final_readers(scenario).empty();
+    return;
+  }
   const auto report = [&](std::string what) { errors.push_back({"/final_reads", std::move(what)}); };
   if (std::string problem = check::detail::read(scenario.final_reads, *stated); !problem.empty()) return report(std::move(problem));
   if (scenario.final_reads && errors.empty() && final_readers(scenario).empty())

@@ -13,7 +13,7 @@ namespace sim::reading {
 std::vector<NodeId> final_readers(const Scenario& scenario);
 /// By the name of a system: the role of its leader. Only systems whose leader may be cut off have an entry.
 std::map<std::string, std::string> replaced_roles(const Scenario& scenario);
-/// Reads the member from the scenario's own document, where an edition may have put it.
+/// By default there are final reads wherever a client can make them.
 void read_final_reads(Scenario& scenario, Errors& errors);
 
 }  // namespace sim::reading

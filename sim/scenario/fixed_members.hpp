@@ -14,7 +14,8 @@ bool has_fixed_members(const check::SystemInfo& protocol);
 /// The end of the sentence that refuses `spawn` for such a protocol.
 inline constexpr std::string_view kFixedMembers = " cannot take spawn, because its members are fixed";
 
-/// As load_scenario(), for the scenario of a stored run. It accepts such a `spawn`: a release has run it, and what it stored opens.
+/// As load_scenario(), for the scenario of a stored run. That run has happened, so it accepts what is only refused to protect an
+/// author from a mistake: such a `spawn`, names that match nothing, and a nemesis without time for a fault.
 Loaded load_stored_scenario(const Value& document, const Registry& registry);
 
 }  // namespace sim

@@ -38,8 +38,7 @@ inline constexpr std::array kScenario{
     Field{"zones", "zones", "Availability zones, by name: each is a list of nodes."},
     Field{"regions", "regions", "Regions, by name: each is a list of zones or nodes."},
     Field{"faults", "faults", "The faults to inject."},
-    Field{"nemesis", "nemesis",
-          "Random faults at random times. {\"edition\": 2}: all that the systems tolerate; \"default\": edition 1; \"none\": off."},
+    Field{"nemesis", "nemesis", "Random faults at random times. \"default\": all that the systems tolerate; \"none\": off."},
     Field{"swarm", "swarm", "Each seed leaves out some faults and operations."},
     Field{"draws", "by-order|by-time",
           "Whether random choices are keyed by their order or by virtual time. With \"by-time\", which `simulate shrink` sets, "
@@ -52,7 +51,7 @@ inline constexpr std::array kScenario{
           "a system tolerates for good stay. Default: all nodes are repaired."},
     Field{"final_reads", "boolean",
           "For real servers: in the quiet time, a client reads at each node, and again after the leader has been replaced. "
-          "Default: false, but true with edition 2 of the nemesis."},
+          "Default: true, if a client can make them."},
     Field{"duration", "duration", "How long the run lasts, in virtual time.", true},
     Field{"quiet", "duration",
           "The fault-free end of the run, in which liveness is judged; with \"0s\" it is not judged. Default: 5s, at most half of "
@@ -62,15 +61,15 @@ inline constexpr std::array kScenario{
     Field{
         "stored_packets", "labels|beginnings|bytes",
         "What a bundle holds of each packet of real servers: a label without arguments, its whole label and first 96 bytes, or all "
-        "of its bytes. Default: beginnings."},
+        "of its bytes. Default: labels."},
     Field{"storm_limit", "count",
           "After so many events of a storm (messages that multiply, or a loop in which no time passes), the run ends undecided. "
           "Default: 1000000, and at least 10000."},
     Field{"within", "bounds",
           "Exact time bounds of claims, by full name. Default: stock claims ask only that the system recovers."},
-    Field{"liveness", "patient|strict|scaled",
-          "\"patient\": a system that is stuck fails, and one that is slow does not. \"strict\": slow fails too. \"scaled\": the "
-          "rule of release 0.4, for its bundles and for labs. Default: patient."},
+    Field{
+        "liveness", "patient|strict",
+        "\"patient\": a system that is stuck fails, and one that is slow does not. \"strict\": slow fails too. Default: patient."},
     Field{"promises", "promises", "Your own bounds on measures (SLOs), by name."},
     Field{"checks", "checks", "Full names of the claims to check, for example \"raft.election-safety\". Default: all."},
     Field{"skip", "checks", "Full names of claims to leave out. The report lists them as not checked."},
@@ -288,14 +287,13 @@ inline constexpr std::array kCaption{
 };
 
 inline constexpr std::array kNemesis{
-    Field{"edition", "edition", "A ready-made mix of what each system tolerates: 1 or 2. The other fields adjust it."},
     Field{"without", "classes", "Classes of faults to leave out."},
     Field{"only", "classes", "The only classes of faults to keep."},
-    Field{"every", "duration", "Mean time between two faults. Required without `edition`."},
+    Field{"every", "duration", "Mean time between two faults. Required with `mix`."},
     Field{"at", "duration", "No fault begins before this time, unless an entry of your `mix` has its own `at`. Default: 0s."},
     Field{"until", "duration", "No fault begins at or after this time. Default: when faults stop."},
     Field{"mix", "mix",
-          "The faults, each as in `faults`. Those without `at` and `every` are chosen by `weight`. Required without `edition`."},
+          "The faults, each as in `faults`. Those without `at` and `every` are chosen by `weight`. Default: the ready-made mix."},
     Field{"swarm", "boolean", "Each kind of fault in `mix` is left out in half of the seeds. Default: false."},
     Field{"shared_keys", "boolean",
           "All clients of real servers move to a fresh key once one has made `writes_per_key` writes. Default: false."},

@@ -59,15 +59,7 @@ Duration round_trip(const World& world, const ClientPlan& group) {
   return least.value_or(Duration{});
 }
 
-bool is_cut_off(const World& world, NodeId client, const ClientPlan& group) {
-  const auto servers = first_hops(world, group);
-  const auto dead = [&](NodeId server) {
-    return std::max(world.network().link(client, server).loss, world.network().link(server, client).loss) >= Ratio::one();
-  };
-  return !servers.empty() && std::all_of(servers.begin(), servers.end(), dead);
-}
-
-/// Whether a fault keeps a client from asking for good.
+/// Whether a fault or its links keep a client from asking for good.
 bool is_held_off(const World& world, NodeId client, const ClientPlan& group) {
   const auto servers = first_hops(world, group);
   const auto dead = [&](NodeId server) { return world.network().dead(client, server) || world.network().dead(server, client); };
@@ -122,8 +114,7 @@ HopelessClients hopeless_clients(const Scenario& scenario, const World& world, T
     std::string why = trouble_of_target(scenario, world, group);
     if (why.empty() && only_gives_up(requests, group, quiet)) why = impatience_of(scenario, world, n);
     for (const NodeId client : group.members) {
-      const bool is_excused = scenario.liveness != LivenessRule::scaled && is_held_off(world, client, group);
-      if (!why.empty() || is_excused || is_cut_off(world, client, group)) out.clients.insert(client);
+      if (!why.empty() || is_held_off(world, client, group)) out.clients.insert(client);
     }
     if (!why.empty()) out.why = scenario.name_of(group.members.front()) + " " + why;
   }

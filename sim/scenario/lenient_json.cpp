@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 
 namespace sim {
 

@@ -11,6 +11,7 @@
 #include "sim/scenario/fixed_members.hpp"
 #include "sim/scenario/judges/early_end.hpp"
 #include "sim/scenario/judges/storms.hpp"
+#include "sim/scenario/migration.hpp"
 #include "sim/scenario/narration.hpp"
 #include "sim/scenario/programs.hpp"
 #include "sim/scenario/read_promises.hpp"
@@ -305,7 +306,7 @@ void read_core(const Object& object, Scenario& scenario) {
     plan.beside_core.insert(plan.beside_core.end(), group.members.begin(), group.members.end());
 }
 
-// An edition of the nemesis writes "swarm", "core" and "final_reads" into the scenario's own document. So they are read from there.
+// The ready-made nemesis writes "swarm" and "core" into the scenario's own document. So they are read from there.
 void read_plan(const Object& object, Scenario& scenario) {
   Errors& errors = object.errors();
   if (const Value* faults = object.find("faults"); faults != nullptr) reading::read_faults(*faults, "/faults", scenario, errors);
@@ -471,8 +472,9 @@ std::optional<Error> wrong_format(const Value& document) {
                               std::to_string(format::kNumber) + ": use a newer release"};
 }
 
-Loaded load_document(const Value& document, const Registry& registry, bool stored) {
+Loaded load_document(Value document, const Registry& registry, bool stored) {
   if (auto error = wrong_format(document)) return {std::nullopt, {*std::move(error)}};
+  migration::upgrade_scenario(document);
   Loaded out;
   const Object object(document, "", {format::kScenario}, out.errors);
   if (!object.valid()) return out;
@@ -509,6 +511,7 @@ Loaded load_document(const Value& document, const Registry& registry, bool store
   if (out.errors.empty()) reading::check_proxies(scenario, out.errors);
   if (out.errors.empty()) reading::check_amount(scenario, out.errors);
   if (out.errors.empty() && !stored) reading::check_references(scenario, out.errors);
+  if (out.errors.empty() && !stored) reading::check_nemesis_has_time(scenario, out.errors);
   if (out.errors.empty()) out.scenario = std::move(scenario);
   return out;
 }

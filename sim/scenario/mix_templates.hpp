@@ -1,4 +1,4 @@
-// The entries from which the editions of the nemesis are made. A released edition never changes.
+// The entries from which the ready-made nemesis is made.
 #pragma once
 
 #include <array>
@@ -32,7 +32,7 @@ struct MixTemplate {
   std::optional<FaultClass> second_class{};  ///< of a chain
 };
 
-// Both editions, for simulated systems. MixBuilder::meaning() in tolerated_mix.cpp has the words in capitals. "5t" is five ticks,
+// For simulated systems. MixBuilder::meaning() in tolerated_mix.cpp has the words in capitals. "5t" is five ticks,
 // which grow with the run. The other times are those of networks and disks, which do not. There is no full disk: a simulated node
 // just halts in its write, as with "in_save", but its claims would miss that event.
 inline constexpr auto kMixTemplates = std::to_array<MixTemplate>({
@@ -88,7 +88,7 @@ inline constexpr std::string_view kJumpForward = R"({"clock": "ONE", "offset": "
 inline constexpr std::string_view kJumpBack = R"({"clock": "ONE", "offset": "-20t", "for": "LONG"})";
 inline constexpr std::string_view kTransfer = R"({"transfer": "ROLE"})";
 
-// Both editions, for real servers. ALL stands for all servers, SYSTEM for each system, and ONE for a random
+// For real servers. ALL stands for all servers, SYSTEM for each system, and ONE for a random
 // node of each system. Nothing here destroys data that was synced, so a correct server loses nothing.
 inline constexpr std::string_view kServerMix = R"([
   {"at": "0s", "crash": "ONE", "at_call": true, "for": "100ms"},
@@ -119,7 +119,7 @@ inline constexpr std::string_view kServerMix = R"([
   {"link": "ONE", "loss": "20%", "delay": "50ms", "for": {"uniform": ["500ms", "6s"]}}
 ])";
 
-// Edition 2, for both kinds of systems. Most bugs of replication need a change of leader, and some need several in a row.
+// For both kinds of systems. Most bugs of replication need a change of leader, and some need several in a row.
 inline constexpr auto kClusterTemplates = std::to_array<MixTemplate>({
     {FaultClass::partition, Scope::peers, R"({"partition": "ONE", "against": "MAJORITY", "for": "LONG"})"},
     {FaultClass::partition, Scope::leader, R"({"partition": "ROLE", "against": "MAJORITY", "for": "LONG"})"},
@@ -175,7 +175,7 @@ inline constexpr auto kClusterTemplates = std::to_array<MixTemplate>({
      FaultClass::partition},
 });
 
-// Edition 2, for systems that tolerate them. The core decides which nodes these hit. A lasting fault mostly comes late, because the
+// For systems that tolerate them. The core decides which nodes these hit. A lasting fault mostly comes late, because the
 // system makes less progress with it, and a later fault may cure what it has caused.
 inline constexpr std::string_view kCrashStop = R"({"crash": "ONE", "every": "150t", "for": "forever"})";
 inline constexpr auto kLastingPartitions = std::to_array<std::string_view>({

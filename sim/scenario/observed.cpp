@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <bit>
 
+#include "sim/core/parse_json.hpp"
 #include "sim/scenario/client_end.hpp"
-#include "sim/scenario/json.hpp"
 
 namespace sim {
 

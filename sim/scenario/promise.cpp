@@ -2,7 +2,7 @@
 
 #include <array>
 
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 
 namespace sim {
 

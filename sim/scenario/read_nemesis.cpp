@@ -1,4 +1,4 @@
-// Reads the member "nemesis". An edition is first written out, also in the document, so that a bundle has the faults themselves.
+// Reads the member "nemesis". A ready-made one is first written out, also in the document, so that a bundle has its faults.
 #include <algorithm>
 
 #include "sim/core/tree.hpp"
@@ -45,9 +45,8 @@ void read_mix(const Object& object, const Value& mix, const FaultSelection& sele
   }
   if (object.errors().size() > earlier_errors || kept.size() == entries.size()) return;
   if (kept.empty())
-    return object.wrong(
-        object.find("only") != nullptr ? "only" : "without",
-        "it leaves no fault of the mix. Chains need edition 2, and lasting faults and twins a system that \"tolerates\" them too");
+    return object.wrong(object.find("only") != nullptr ? "only" : "without",
+                        "it leaves no fault of the mix. Lasting faults and twins need a system that \"tolerates\" them");
   tree::put(scenario.source, "nemesis/mix", std::move(kept));
   note_left_out(scenario, selection.text());
 }
@@ -55,8 +54,7 @@ void read_mix(const Object& object, const Value& mix, const FaultSelection& sele
 void read_written_out(const Value& value, Scenario& scenario, Errors& errors) {
   const Object object(value, "/nemesis", {format::kNemesis}, errors);
   if (!object.valid()) return;
-  if (object.lacks("edition") && (object.lacks("every") || object.lacks("mix")))
-    errors.push_back({"/nemesis", R"(expected an "edition", or both "every" (the mean time between two faults) and "mix")"});
+  if (object.lacks("every")) errors.push_back({"/nemesis", R"(a "mix" needs "every", the mean time between two faults)"});
   scenario.plan.systems = system_names(scenario);
   Nemesis& nemesis = scenario.plan.nemesis;
   Duration from{};
@@ -78,14 +76,9 @@ void read_written_out(const Value& value, Scenario& scenario, Errors& errors) {
   if (const Value* mix = object.find("mix")) read_mix(object, *mix, selection ? *selection : FaultSelection(), scenario);
 }
 
-/// The edition's own members, and over them the stated ones. Nothing: a mistake, which is reported.
+/// The ready-made members, and over them the stated ones. Nothing: a mistake, which is reported.
 std::optional<Value> write_out(const Value& stated, Scenario& scenario, Errors& errors) {
   const Object object(stated, "/nemesis", {format::kNemesis}, errors);
-  const Value& number = tree::at(stated, "edition");
-  const std::int64_t edition = tree::integer(number, "");
-  if (edition != 1 && edition != 2) object.wrong("edition", "found " + number.to_json() + ", expected 1 or 2");
-  if (object.find("mix") != nullptr)
-    object.wrong("mix", R"(an edition has its own: add yours to "faults", or leave "edition" out)");
   std::optional<Duration> begin;
   if (object.find("at") != nullptr) object.read("at", begin.emplace());
   if (begin > Duration{} && Time{} + *begin >= scenario.faults_stop)
@@ -93,11 +86,11 @@ std::optional<Value> write_out(const Value& stated, Scenario& scenario, Errors& 
                  to_text(*begin) + " is not before faults stop, at " + to_text(scenario.faults_stop) + " (duration less quiet)");
   if (!errors.empty()) return std::nullopt;  // each entry would repeat a mistake in the systems
 
-  std::optional<Value> nemesis = nemesis_of_edition(edition == 1 ? Edition::first : Edition::second, scenario, errors);
+  std::optional<Value> nemesis = default_nemesis(scenario, errors);
   if (!nemesis) return std::nullopt;
   if (begin) begin_no_earlier(*nemesis, *begin);
   for (const auto& [key, member] : tree::members(stated)) {
-    if (key != "edition" && key != "at") tree::slot(*nemesis, key) = member;
+    if (key != "at") tree::slot(*nemesis, key) = member;
   }
   return nemesis;
 }
@@ -106,17 +99,29 @@ std::optional<Value> write_out(const Value& stated, Scenario& scenario, Errors& 
 
 void read_nemesis(const Value& value, Scenario& scenario, Errors& errors) {
   if (value == Value("none")) return tree::erase(scenario.source, "nemesis");
-  if (value == Value("default")) return read_nemesis(Value::Map{{"edition", std::int64_t{1}}}, scenario, errors);
-  if (value.text() != nullptr) {
+  if (value == Value("default")) return read_nemesis(Value::Map{}, scenario, errors);
+  if (value.map() == nullptr) {
     errors.push_back(
-        {"/nemesis", "found " + value.to_json() + R"(, expected "default", "none" or an object such as {"edition": 2})"});
+        {"/nemesis", "found " + value.to_json() + R"(, expected "default", "none" or an object such as {"at": "5s"})"});
     return;
   }
-  if (!tree::has(value, "edition")) return read_written_out(value, scenario, errors);
+  if (value.find("mix") != nullptr) return read_written_out(value, scenario, errors);
   const std::optional<Value> nemesis = write_out(value, scenario, errors);
   if (!nemesis) return;
   tree::put(scenario.source, "nemesis", *nemesis);
   read_written_out(*nemesis, scenario, errors);
+}
+
+void check_nemesis_has_time(const Scenario& scenario, Errors& errors) {
+  const Nemesis& nemesis = scenario.plan.nemesis;
+  const Time end = std::min(scenario.faults_stop, nemesis.until.value_or(Time::max()));
+  const auto can_begin = [&](const PlannedFault& planned) {
+    return planned.has_own_times ? planned.at < std::min(end, planned.until.value_or(end)) : nemesis.from < end;
+  };
+  if (nemesis.mix.empty() || std::ranges::any_of(nemesis.mix, can_begin)) return;
+  const char* const why = end == scenario.faults_stop ? "when faults stop (duration less quiet)" : R"(its "until")";
+  errors.push_back({"/nemesis", "it would plan no fault, since none can begin before " + to_text(end) + ", " + why +
+                                    R"(. For a run without it, write "nemesis": "none")"});
 }
 
 }  // namespace sim::reading

@@ -94,6 +94,8 @@ void read_version(const Object& object, Scenario& scenario, PlannedFault& planne
 void read_faults(const Value& value, const std::string& path, Scenario& scenario, Errors& errors);
 /// The object "nemesis".
 void read_nemesis(const Value& value, Scenario& scenario, Errors& errors);
+/// Reports one that would plan no fault in any seed.
+void check_nemesis_has_time(const Scenario& scenario, Errors& errors);
 /// The objects "swarm" and "maybe".
 void read_swarm(const Value& value, Scenario& scenario, Errors& errors);
 void read_maybe(const Value& value, Scenario& scenario, Errors& errors);

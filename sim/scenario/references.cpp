@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "sim/check/surroundings.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/core/words.hpp"
-#include "sim/scenario/json.hpp"
 #include "sim/scenario/unknown_protocol.hpp"
 
 namespace sim::reading {

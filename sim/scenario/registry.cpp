@@ -4,8 +4,8 @@
 #include <cassert>
 
 #include "sim/consistency/question.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/core/words.hpp"
-#include "sim/scenario/json.hpp"
 
 namespace sim {
 

@@ -103,9 +103,8 @@ SIM_DESCRIBE_ENUM(Draws, by_order, by_time)
 enum class LivenessRule : std::uint8_t {
   patient,  ///< stuck fails, slow does not
   strict,   ///< slow fails too
-  scaled,   ///< no claim is patient, and none must stay true: the rule of the bundles and labs of release 0.4
 };
-SIM_DESCRIBE_ENUM(LivenessRule, patient, strict, scaled)
+SIM_DESCRIBE_ENUM(LivenessRule, patient, strict)
 
 /// Choices of each seed other than faults: omitted operations and random settings.
 struct Swarm {

@@ -27,7 +27,6 @@ constexpr std::array kOfManifests{
     format::Field{"images", "objects", "With manifests: how images behave, as in the setting of `kubernetes`."},
     format::Field{"traces", "any", "With manifests: trace files, which give the times and calls of images, and the load."},
     format::Field{"nodes", "any", "With manifests: the number of nodes, or their count, cpu and memory. Default: enough."},
-    format::Field{"machines", "any", "Another name of \"nodes\"."},
     format::Field{"load", "any",
                   "With manifests: requests a second to each Service that no other calls, or by Service. Default: 10."},
     format::Field{"actions", "objects", "With manifests: what an operator does during the run. `apply` may name files."},
@@ -94,7 +93,6 @@ Value type_of(std::string_view type) {
   if (type == "boolean") return Map{{"type", "boolean"}};
   if (type == "format") return Map{{"const", format::kNumber}};
   if (type == "heal") return Map{{"const", "all"}};
-  if (type == "edition") return Map{{"enum", List{std::int64_t{1}, std::int64_t{2}}}};
   if (type == "classes") return Map{{"type", "array"}, {"items", Map{{"enum", names_of<check::FaultClass>()}}}};
   if (type == "beginning") return Map{{"oneOf", List{ref("duration"), Map{{"const", "before-start"}}}}};
   if (type == "lasting") return Map{{"oneOf", List{ref("latency"), Map{{"const", "forever"}}}}};
@@ -277,8 +275,7 @@ std::string scenario_schema(const Registry& registry) {
   for (const std::string& name : registry.names()) protocols.emplace_back(name);
   const Value links = list_of(object({format::kLink, format::kLinkOnly}));
   Value nemesis = object({format::kNemesis});
-  tree::put(nemesis, "if/required", List{"edition"});
-  tree::put(nemesis, "else/required", List{"every", "mix"});
+  tree::put(nemesis, "dependentRequired/mix", List{"every"});
   Map defs{
       {"duration", Map{{"type", "string"}, {"pattern", Value(duration_pattern())}}},
       {"ratio", Map{{"oneOf", List{Map{{"type", "number"}, {"minimum", std::int64_t{0}}},

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "sim/check/steps.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/core/tree.hpp"
-#include "sim/scenario/json.hpp"
 #include "sim/scenario/judges/group_claim.hpp"
 
 namespace sim {

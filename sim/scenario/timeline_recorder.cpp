@@ -5,27 +5,19 @@
 
 #include "sim/check/failure.hpp"
 #include "sim/check/workload.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/core/tree.hpp"
 #include "sim/core/utf8.hpp"
 #include "sim/core/words.hpp"
 #include "sim/scenario/arrivals.hpp"
 #include "sim/scenario/evidence.hpp"
-#include "sim/scenario/json.hpp"
+#include "sim/scenario/migration.hpp"
 #include "sim/scenario/trace_line.hpp"
 #include "sim/trace/format.hpp"
 
 namespace sim {
 
 namespace {
-
-/// FaultRecord::action of a line that lacks it. Releases up to 0.4.0 stored only the words, and these are their forms.
-std::string action_in_old_words(const std::string& words) {
-  for (const std::string_view verb : {"lose ", "hold ", "link faults for ", "fire "}) {
-    if (words.starts_with(verb))
-      return words.substr(0, std::min({words.find(" at "), words.find(" from "), words.find(" between ")}));
-  }
-  return {};
-}
 
 std::string input_text(const check::Invoked& op) {
   std::string key = "key " + std::to_string(op.key);
@@ -120,13 +112,6 @@ std::string ending_of(const Report& report, const Run* run) {
   return out + Value(report.caveats.empty() ? end : report.caveats.added_to(end)).to_json() + "\n";
 }
 
-/// Headers up to release 0.4.0 do not say which nodes have packets.
-bool has_only_real_servers(const Value& scenario) {
-  const Value::List& systems = tree::items(scenario, "systems");
-  const auto is_real = [](const Value& system) { return tree::text(system, "protocol") == "servers"; };
-  return !systems.empty() && std::ranges::all_of(systems, is_real);
-}
-
 void add_caveats(Timeline& timeline, const check::Caveats& caveats) {
   for (const check::Caveat& it : caveats.not_checked) timeline.not_checked.push_back(it.text());
   for (const check::Caveat& it : caveats.assumed) timeline.assumed.push_back(it.text());
@@ -163,6 +148,7 @@ constexpr std::string_view kExpected = R"(expected a line of a trace, a JSON obj
 
 std::vector<Timeline::Node> timeline_nodes(const Scenario& scenario) {
   std::vector<Timeline::Node> out;
+  out.reserve(scenario.node_names.size());
   for (const std::string& name : scenario.node_names) out.push_back({.name = name, .system = "clients", .zone = {}, .epoch = {}});
   for (const SystemPlan& system : scenario.systems) {
     for (const NodeId id : system.members) {
@@ -239,10 +225,11 @@ Timeline TimelineRecorder::finish(const Run& run, const Report& report) && {
 // ---- of a trace -----------------------------------------------------------------------------------------------------
 
 Result<TraceReader> TraceReader::begin(std::string_view header, TimelineBuilder::Options options) {
-  const auto parsed = parse_json(exports::valid(header));
+  auto parsed = parse_json(exports::valid(header));
   if (!parsed || text_of(*parsed, "kind") != "trace")
     return Error{"", "expected the first line of a trace, as `simulate run --trace` writes it"};
   if (auto error = unknown_format(*parsed, "trace")) return *std::move(error);
+  migration::upgrade_trace_header(*parsed);
   const Value* nodes = parsed->find("nodes");
   const Value* scenario = parsed->find("scenario");
   if (nodes == nullptr || nodes->list() == nullptr || scenario == nullptr)
@@ -254,7 +241,7 @@ Result<TraceReader> TraceReader::begin(std::string_view header, TimelineBuilder:
                    .system = text_of(node, "system"),
                    .zone = text_of(node, "zone"),
                    .epoch = text_of(node, "epoch"),
-                   .has_packets = tree::flag(node, "packets") || has_only_real_servers(*scenario)});
+                   .has_packets = tree::flag(node, "packets")});
     names.emplace(all.back().name, NodeId{static_cast<std::uint32_t>(all.size() - 1)});
   }
   TraceReader out{TimelineBuilder(std::move(all), options)};
@@ -375,12 +362,12 @@ std::optional<Error> TraceReader::fault_line(const TraceLine& line, Record& reco
   std::vector<FaultRecord::Ailing> changes;
   const std::string kind = line.text("what");
   const std::string words = line.text("text");
-  const std::string action = line.has("action") ? line.text("action") : action_in_old_words(words);
+  const std::string action = line.has("action") ? line.text("action") : migration::action_of_fault(words);
   if (!find_nodes(line.value("nodes"), nodes)) return Error{"/nodes", "expected a list of the names of nodes"};
   if (!find_nodes(line.value("others"), others)) return Error{"/others", "expected a list of the names of nodes"};
   if (const Value ailing = line.value("ailing"); ailing.list() != nullptr) {
     for (const Value& change : *ailing.list()) {
-      const Error bad{"/ailing", R"(expected pairs as [3, ["n1"]])"};
+      Error bad{"/ailing", R"(expected pairs as [3, ["n1"]])"};
       if (change.list() == nullptr || change.list()->size() != 2 || (*change.list())[0].integer() == nullptr) return bad;
       FaultRecord::Ailing one{static_cast<std::uint32_t>(*(*change.list())[0].integer()), {}};
       if (!find_nodes((*change.list())[1], one.nodes)) return bad;

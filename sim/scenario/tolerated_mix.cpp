@@ -5,8 +5,8 @@
 #include <charconv>
 #include <map>
 
+#include "sim/core/parse_json.hpp"
 #include "sim/core/tree.hpp"
-#include "sim/scenario/json.hpp"
 #include "sim/scenario/mix_templates.hpp"
 
 namespace sim::reading {
@@ -43,7 +43,7 @@ class MixBuilder {
  public:
   MixBuilder(MixTarget target, MixTiming timing) : target_(std::move(target)), timing_(timing) {}
 
-  void add_first_edition() {
+  void add_single_faults() {
     for (const MixTemplate& entry : mix::kMixTemplates) add_if_tolerated(entry);
     if (tolerance().faults.contains({FaultClass::clock_jump})) add_jumps();
     if (target_.hands_over && has_leader()) add_for_roles(mix::kTransfer);
@@ -57,8 +57,7 @@ class MixBuilder {
     }
   }
 
-  /// What edition 2 has besides.
-  void add_second_edition() {
+  void add_chains_and_lasting_faults() {
     for (const MixTemplate& entry : mix::kClusterTemplates) add_if_tolerated(entry);
     if (target_.model.lasting.max_stopped > 0) add(mix::kCrashStop);
     if (target_.model.lasting.has_partitions)
@@ -277,7 +276,7 @@ Value::List server_mix(std::span<const Servers> systems) {
   return entries;
 }
 
-/// kServerMix has the faults of single nodes. So of the templates of edition 1, a cluster takes only those of links and of roles.
+/// kServerMix has the faults of single nodes. So of kMixTemplates, a cluster takes only those of links and of roles.
 Value::List cluster_mix(const Servers& system, const ServerTiming& times) {
   constexpr Duration kTick = 70_ms;  // elections of real servers take a second or two
   MixTarget target{
@@ -286,13 +285,13 @@ Value::List cluster_mix(const Servers& system, const ServerTiming& times) {
                      {.begin = times.begin, .stop = times.stop, .tick = kTick, .round_trip = round_trip_with(times.latency)});
   builder.infer_leader();
   builder.add_links_and_roles();
-  builder.add_second_edition();
+  builder.add_chains_and_lasting_faults();
   return builder.entries();
 }
 
 }  // namespace
 
-Value nemesis_within(const Scenario& scenario, std::span<const FaultModel> models, Edition edition) {
+Value nemesis_within(const Scenario& scenario, std::span<const FaultModel> models) {
   assert(models.size() == scenario.systems.size());
   const MixTiming timing = mix_timing(scenario, models);
   Value::List entries;
@@ -300,9 +299,9 @@ Value nemesis_within(const Scenario& scenario, std::span<const FaultModel> model
   for (std::size_t i = 0; i < models.size(); ++i) {
     if (scenario.systems[i].members.empty()) continue;  // it gets the faults of the hosts on which it is started
     MixBuilder builder(target_of(scenario, models, i), timing);
-    if (edition == Edition::second) builder.infer_leader();
-    builder.add_first_edition();
-    if (edition == Edition::second) builder.add_second_edition();
+    builder.infer_leader();
+    builder.add_single_faults();
+    builder.add_chains_and_lasting_faults();
     entries.insert(entries.end(), builder.entries().begin(), builder.entries().end());
     if (!builder.entries().empty()) ++targets;
   }
@@ -321,10 +320,10 @@ std::vector<std::string> roles_of_servers(const Value& config) {
   return roles;
 }
 
-Value nemesis_for_servers(std::span<const Servers> systems, const ServerTiming& timing, Edition edition) {
+Value nemesis_for_servers(std::span<const Servers> systems, const ServerTiming& timing) {
   Value::List entries = server_mix(systems);
   for (const Servers& system : systems) {
-    if (edition == Edition::first || !system.is_cluster()) continue;
+    if (!system.is_cluster()) continue;
     const Value::List more = cluster_mix(system, timing);
     entries.insert(entries.end(), more.begin(), more.end());
   }

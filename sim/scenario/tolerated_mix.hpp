@@ -1,4 +1,4 @@
-// The mixes of the nemesis's editions: the faults that each system tolerates, scaled to the run.
+// The mixes of the ready-made nemesis: the faults that each system tolerates, scaled to the run.
 #pragma once
 
 #include <span>
@@ -10,8 +10,6 @@
 
 namespace sim::reading {
 
-enum class Edition : std::uint8_t { first, second };
-
 /// What a system tolerates.
 struct FaultModel {
   check::FaultTolerance passing{};
@@ -19,7 +17,7 @@ struct FaultModel {
 };
 
 /// The member "nemesis" for simulated systems. `models` are by system. The mix is empty if they allow nothing.
-Value nemesis_within(const Scenario& scenario, std::span<const FaultModel> models, Edition edition);
+Value nemesis_within(const Scenario& scenario, std::span<const FaultModel> models);
 
 /// A system of real servers.
 struct Servers {
@@ -42,6 +40,6 @@ struct ServerTiming {
 };
 
 /// The member "nemesis" for real servers.
-Value nemesis_for_servers(std::span<const Servers> systems, const ServerTiming& timing, Edition edition);
+Value nemesis_for_servers(std::span<const Servers> systems, const ServerTiming& timing);
 
 }  // namespace sim::reading

@@ -2,8 +2,8 @@
 
 #include <charconv>
 
+#include "sim/core/parse_json.hpp"
 #include "sim/core/utf8.hpp"
-#include "sim/scenario/json.hpp"
 
 namespace sim {
 

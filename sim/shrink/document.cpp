@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace sim {

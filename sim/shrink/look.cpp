@@ -7,10 +7,10 @@
 #include <utility>
 
 #include "sim/core/numerals.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/core/tree.hpp"
 #include "sim/core/utf8.hpp"
 #include "sim/node/disk_condition.hpp"
-#include "sim/scenario/json.hpp"
 #include "sim/trace/jsonl.hpp"
 
 namespace sim {

@@ -7,7 +7,7 @@
 #include <string>
 #include <utility>
 
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/shrink/document.hpp"
 
 namespace sim {

@@ -30,7 +30,7 @@ Value* packet_in(Value& line) {
 
 std::string label_of_data(const Value& packet) {
   if (tree::has(packet, "label")) return tree::text(packet, "label");
-  // Releases up to 0.4.0 stored no labels. Two dots were most likely the end of a line.
+  // Without a label, two dots were most likely the end of a line.
   constexpr std::size_t kMinLine = 8;
   constexpr std::size_t kMaxLabel = 48;
   const std::string data = tree::text(packet, "data");
@@ -50,8 +50,8 @@ std::string label_of_segment(const Value& segment) {
 
 Detail stored_detail(const Value& scenario) {
   const std::string name = tree::text(scenario, "stored_packets");
-  if (name == enum_name(Detail::labels)) return Detail::labels;
-  return name == enum_name(Detail::bytes) ? Detail::bytes : Detail::beginnings;
+  if (name == enum_name(Detail::beginnings)) return Detail::beginnings;
+  return name == enum_name(Detail::bytes) ? Detail::bytes : Detail::labels;
 }
 
 bool is_about_connection(std::string_view label) {

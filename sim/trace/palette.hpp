@@ -100,13 +100,6 @@ constexpr Palette::Rgb role_rgb(const Palette& palette, std::size_t colour) {
   return further[colour - kUsualRole - 1];
 }
 
-/// For programs of earlier releases, in which `rank` ordered the roles of a system by their total duration.
-constexpr std::size_t role_colour(std::string_view role, std::size_t rank) {
-  if (role_leads(role)) return 0;
-  if (role_campaigns(role)) return 1;
-  return rank == 0 ? kUsualRole : 2 + (rank - 1) % 2;
-}
-
 /// The colour of a kind of fault: `palette.*colour_of_fault(kind)`.
 constexpr Palette::Rgb Palette::*colour_of_fault(std::optional<FaultKind> kind) {
   if (kind == FaultKind::crash || kind == FaultKind::kill) return &Palette::down;

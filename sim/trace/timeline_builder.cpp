@@ -129,7 +129,7 @@ Record TimelineBuilder::renumbered(Record record) {
 }
 
 void TimelineBuilder::add_claim(Timeline::Claim claim) {
-  // Traces of 0.4.0 and before have no event for a violation that only the whole run shows.
+  // A violation without an event is one that only the whole run shows.
   const bool has_no_event = claim.event == 0 && claim.status == "violated" && claim.at <= options_.until;
   claim.event = has_no_event ? static_cast<std::uint32_t>(out_.events.size()) : kept_as(EventId{claim.event});
   for (Timeline::Conflict& conflict : claim.conflicts) conflict.event = kept_as(EventId{conflict.event});

@@ -3,8 +3,8 @@
 // if a line says so.
 #include "measure.hpp"
 #include "protocols/catalog.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/engine/world.hpp"
-#include "sim/scenario/json.hpp"
 #include "sim/scenario/run.hpp"
 #include "workloads.hpp"
 

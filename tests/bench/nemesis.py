@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Counts the mutants that each edition of the nemesis catches, beside a baseline of one partition and one crash.
+"""Counts the mutants that the ready-made nemesis catches, beside a baseline of one partition and one crash.
 
 The scenarios are what a user writes first: default settings, and nothing that aims at a mutant. Each is also run without a mutant,
 for as long, and must hold. Otherwise a violation would say nothing about the mutant. The time of a catch includes the sweep's
@@ -28,8 +28,7 @@ SETUPS: dict[str, Json] = {
 }
 FAULTS: dict[str, Json] = {
     "baseline": {"faults": [{"at": "3s", "for": "3s", "partition": "any"}, {"at": "8s", "for": "2s", "crash": "any"}]},
-    "edition-1": {"nemesis": {"edition": 1}},
-    "edition-2": {"nemesis": {"edition": 2}},
+    "default": {"nemesis": "default"},
 }
 
 

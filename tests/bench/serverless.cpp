@@ -3,7 +3,7 @@
 
 #include "measure.hpp"
 #include "protocols/platform/serverless/spec.hpp"
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/scenario/run.hpp"
 
 namespace {

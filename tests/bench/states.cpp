@@ -6,7 +6,7 @@
 #include <ctime>
 #include <string_view>
 
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "tests/support/models.hpp"
 #include "tools/explore/search.hpp"
 

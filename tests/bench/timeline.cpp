@@ -8,8 +8,8 @@
 
 #include "measure.hpp"
 #include "protocols/catalog.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/core/random.hpp"
-#include "sim/scenario/json.hpp"
 #include "sim/scenario/timeline_recorder.hpp"
 #include "sim/trace/jsonl.hpp"
 #include "viz/model/session.hpp"

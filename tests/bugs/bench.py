@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures how soon an edition of the nemesis finds known bugs, and checks that it does not accuse their controls.
+"""Measures how soon the ready-made nemesis finds known bugs, and checks that it does not accuse their controls.
 
 A control is the correct twin of a small server, or the fixed version of a real one. The group `newest` has no known bugs: its
 violations are only listed. README.md describes the cases.
@@ -197,7 +197,7 @@ def measure(name, case, options):
             continue
         folder = options.work / name / role
         try:
-            with_nemesis = merged({"scenario": {"nemesis": {"edition": options.edition}}}, case)
+            with_nemesis = merged({"scenario": {"nemesis": {}}}, case)
             prepare(name, merged(with_nemesis, case.get(role, {})), folder, options.prefix)
             runs[role] = sweep(options, folder, seeds, stop_at)
             if not symptoms:
@@ -253,7 +253,6 @@ def parse_options(cases):
     add("simulate", metavar="SIMULATE", help="the program `simulate`")
     add("names", metavar="NAME", nargs="*", default=["small"],
         help=f"a group ({', '.join(GROUPS)}; default: small) or a case ({', '.join(cases)})")
-    add("--edition", type=int, choices=(1, 2), default=1, help="of the nemesis (default: %(default)s)")
     add("--seeds", metavar="A..B", type=seed_range,
         help="the seeds that look for a bug, or `none` (default: 1..20, or with --time-limit as many as fit)")
     add("--control-seeds", metavar="A..B", type=seed_range, default="1..20",

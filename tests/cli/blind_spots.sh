@@ -37,7 +37,7 @@ says out 'crash n. (leader), disk lost'
 never_says out 'left out'
 calm 0 run --set 'faults=[{"at": "1s", "for": "1s", "kill": "store", "shape": "rolling", "step": "3s"}]'
 says out '7.000s left out: kill of n3, because its turn comes after faults stop'
-calm 0 run --set 'faults=[{"every": "1000h", "kill": "n1"}]' --set 'nemesis={"at": "9s", "every": "1s", "mix": [{"kill": "n1"}]}' --verbose
+calm 0 run --set 'faults=[{"every": "1000h", "kill": "n1"}]' --set 'nemesis={"every": "1000h", "mix": [{"kill": "n1"}]}' --verbose
 says out 'left out: kill, because this seed draws no time.*left out: the nemesis, because'
 ends 0 sweep "$wipe" --set "$only" --seeds 1..12
 says out 'not checked.* some faults: left out in 7 seeds, first 1'

@@ -70,7 +70,7 @@ says out 'faults not tolerated by crdt-or-set: disk-damage'
 exits 0 "$SIMULATE" shrink found/*.json --runs 300 --out small.json
 exits 1 "$SIMULATE" replay small.json
 
-python3 -B "$FAULTLINE_SOURCE_DIR/tests/nemesis/stock.py" "$SIMULATE" stock --edition 1 --seeds 1..4
+python3 -B "$FAULTLINE_SOURCE_DIR/tests/nemesis/stock.py" "$SIMULATE" stock --seeds 1..4
 
 # In this seed, all replicas restart before the partition has had a leader.
 echo '{"name": "t", "systems": [{"protocol": "isr", "nodes": 3}], "clients": [{"count": 2}], "duration": "4s", "nemesis": "default"}' >isr.json

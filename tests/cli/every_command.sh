@@ -3,7 +3,7 @@
 set -eu
 # shellcheck source=tests/support/script.sh
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
-inputs=$FAULTLINE_SOURCE_DIR/tests/released/6dc60fee/inputs
+inputs=$FAULTLINE_SOURCE_DIR/tests/released/e59751d8/inputs
 examples=$FAULTLINE_SOURCE_DIR/examples
 cp tests/limits/small.json scenarios/manifests/web.yaml "$scratch"
 cd "$scratch"

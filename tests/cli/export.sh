@@ -82,7 +82,7 @@ awk -F, 'NR == 1 || $3 <= 4000000000' "$scratch/out" | cut -d, -f1-8 >"$scratch/
 exports raft/chaos --set duration=8s --to csv --until 4s
 cut -d, -f1-8 "$scratch/out" | same_bytes - "$scratch/whole" || fail "--until changes what it shows"
 exports "$scratch/bug.json" --to html --until 1s
-file_has "$scratch/out" 'violated</td><td>raft.election-safety</td><td>always</td><td>4.125673s at n4'
+file_has "$scratch/out" 'violated</td><td>raft.election-safety</td><td>always</td><td>5.229746s at n2'
 exports "$scratch/bug.json" --to mermaid
 file_has "$scratch/err" '^mermaid: Only the first 300 of [0-9]* messages'
 [ "$(grep -c -e '->>' -e '-x' -e 'Note over' "$scratch/out")" -eq 301 ] || fail "mermaid has not 300 lines and a notice"

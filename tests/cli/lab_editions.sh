@@ -1,5 +1,5 @@
 #!/bin/sh
-# A folder is judged by the edition of its lab with which it began, and the teacher sees which one that was.
+# `check` judges a folder by the edition of its lab with which it began, and `grade` by the teacher's.
 set -eu
 
 root=${FAULTLINE_SOURCE_DIR:-$(cd "$(dirname "$0")/../.." && pwd)}
@@ -64,13 +64,12 @@ echo 'Pick another latency.' >labs/pick/lesson.md
 lab 0 'Pick (edition 1)' anna check
 contains anna/lesson.md 'a small latency'
 lab 0 'Take 1ms' untouched hint
-lab 0 '2 of 2 points Note: progress.json names an earlier edition, and edition 1 of 2 judged it' . grade anna --json marks.json \
-  --junit marks.xml --gradescope results.json
+lab 0 'progress.json names edition 1, and edition 2 judged it' . grade anna --gradescope results.json
+contains out '5 of 6 points'
+contains results.json 'edition 2 judged it'
+lab 0 '2 of 2 points' . grade anna --edition 1 --json marks.json --junit marks.xml
 contains marks.json '"edition":1'
 contains marks.xml '<property name="edition" value="1"/>'
-contains results.json 'edition 1 of 2'
-lab 0 'progress.json names edition 1, and edition 2 judged it' . grade anna --edition 2
-contains out '5 of 6 points'
 lab 2 'the lab pick has no edition 3 here, only 2, 1' . grade anna --edition 3
 lab 0 Pick . start pick ben
 cp anna/a.json anna/b.json ben
@@ -80,53 +79,42 @@ cp -R ben later
 sed -i 's/"edition":2/"edition":3/' later/progress.json
 lab 2 'has no edition 3 here' later check
 
-# It names none: the files tell it, also if another edition would give more points.
+# It names none: the files tell it, and `check` records it.
 unrecorded anna old ''
-lab 0 '2 of 2 points Note: it names no edition, and edition 1 of 2 judged it' . grade old
+lab 0 'it names no edition, and edition 2 judged it' . grade old
+contains out '5 of 6 points'
+lab 0 'Pick (edition 1)' old check
+contains old/progress.json '"edition":1'
 unrecorded ben new '"b"'
-lab 0 '5 of 6 points' . grade new
+lab 1 'not yet' new check
+contains new/progress.json '"edition":2'
 # A student's notes and line ends do not hide a lesson.
 unrecorded anna noted ''
 printf 'Pick a small latency.\r\nMy notes\r\n' >noted/lesson.md
-lab 0 '2 of 2 points' . grade noted
+cp -R noted unchecked
+lab 0 'Pick (edition 1)' noted check
+
 # But no file costs a stage.
 unrecorded ben misled '"a"'
-lab 0 'its points in edition 2 would be 5' . grade misled
 lab 0 'Pick (edition 1)' misled check
-contains misled/progress.json '"solved":["a","b"]'
 
-# The files fit both: the solved stages stay, and else the most points count.
+# The files fit both: solved stages are old work.
 unrecorded anna solved '"a", "b"'
 rm solved/lesson.md
 unrecorded solved unsolved ''
-unrecorded ben upgraded '"a"'
-cp anna/lesson.md upgraded/lesson.md.changed
-lab 0 '2 of 2 points' . grade solved
-lab 0 '5 of 6 points' . grade unsolved
-lab 0 '2 of 2 points' . grade upgraded
-lab 0 'edition 1 is the one in which it does best' solved check
+lab 0 'Pick (edition 1)' solved check
 contains solved/progress.json '"solved":["a","b"]'
-contains solved/progress.json '"edition":1'
+lab 1 'not yet' unsolved check
+contains unsolved/progress.json '"edition":2'
 
-# A tie decides nothing, and nor does the lesson that `check` has then given.
-unrecorded untouched tied ''
-rm tied/lesson.md
-lab 1 'edition 2 is the newest of those' tied check
-cp anna/a.json tied
-lab 0 'Pick (edition 1)' tied check 1
-contains tied/lesson.md 'a small latency'
-
-# Files without progress.json get the newest edition that they fit.
 mkdir bare
 cp anna/a.json anna/b.json bare
-lab 0 'it names no edition, and edition 2 of 2 judged it' . grade bare --lab pick
+lab 0 'it names no edition, and edition 2 judged it' . grade bare --lab pick
 lab 0 '2 of 2 points' . grade bare --lab pick --edition 1
-sed -i 's/"2s"/"3s"/' labs/pick/b.json
-lab 0 'edition 1 of 2 judged it' . grade bare --lab pick
 
 # An earlier edition that is missing, that has the lab's own number, or that is in the wrong folder is reported.
 mv labs/pick/editions away
-lab 2 'has no edition 1 here' noted check
+lab 2 'has no edition 1 here' unchecked check
 mv away labs/pick/editions
 sed -i 's/"edition": 2/"edition": 1/' labs/pick/lab.json
 lab 2 'editions/1/lab.json: /edition' anna check

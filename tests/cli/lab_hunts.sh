@@ -35,16 +35,17 @@ cp "$root/tests/labs/own/released/two-leaders.json" released/progress.json
 echo '{"lab":"two-leaders","solved":["two-winners"],"hints":[],"found":["two-winners 24 3"]}' >lenient/progress.json
 echo '{"lab":"two-leaders","solved":["two-winners","lost-value"],"hints":[],"found":["two-winners 5 3"]}' >forged/progress.json
 sed 's/two-winners 18 3/two-winners 5 3/' two-leaders/progress.json >changed/progress.json
-expect 0 ' 2 of 8 points' grade released
-expect 0 ' 0 of 8 points' grade forged
-expect 0 ' 3 of 8 points' grade changed
+expect 0 ' 2 of 8 points' grade released --edition 1
+expect 0 ' 0 of 8 points' grade forged --edition 1
+expect 0 ' 3 of 8 points' grade changed --edition 1
 cd lenient
 expect 0 'One vote too many' hint
-expect 0 ' 2 of 8 points' grade .
+expect 0 ' 2 of 8 points' grade . --edition 1
 expect 0 'solved' check 1
-expect 0 ' 2 of 8 points' grade .
+expect 0 ' 2 of 8 points' grade . --edition 1
 contains both 'Note: stage 1: the event was accepted earlier'
-expect 0 ' 0 of 8 points' grade . --strict
+expect 0 ' 0 of 8 points' grade .
+expect 0 ' 0 of 8 points' grade . --edition 1 --strict
 cd ..
 expect 0 ' 5 of 8 points' grade two-leaders --strict
 

@@ -57,7 +57,7 @@ most=$(limit 'replicas')
 sed "s/replicas: 1/replicas: $((most + 1))/" web.yaml >many.yaml
 exits 2 "$SIMULATE" validate many.yaml
 says err "$most"
-for field in machines load; do
+for field in nodes load; do
   most=$(limit "\`$field\`")
   exits 2 "$SIMULATE" import web.yaml --set "$field=$((most + 1))"
   says err "$most"

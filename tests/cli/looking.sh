@@ -98,7 +98,7 @@ says_line out "^timers  *none"
 says_line out "^  status  *up -> down"
 
 # A time that a report shows means every event that it shows at that time.
-"$SIMULATE" run scenarios/mutants/raft-commit-old-term.json --seed 163 --bundle "$scratch/rounded.json" >"$scratch/report" || true
+"$SIMULATE" run scenarios/mutants/raft-commit-old-term.json --seed 55 --bundle "$scratch/rounded.json" >"$scratch/report" || true
 shown=$(sed -n 's/^ *at \([0-9.]*s\), event .*/\1/p' "$scratch/report")
 looked 0 "$scratch/rounded.json" --until violation
 sed -n 2p "$scratch/out" >"$scratch/moment"

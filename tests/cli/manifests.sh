@@ -54,7 +54,7 @@ exits 0 "$SIMULATE" run scenario.json --json
 is "$workload | .first_ready_ms > 20000 and .rested_ms > 160000 and .failed == 0"
 is '.measures["kubernetes.workloads"]["statefulset/store"] | .rested_ms < 100000 and .requests > 100'
 is '.remarks | any(test("4 nodes of 2 cores")) and any(test("5 requests a second to web$"))'
-for wrong in 'machines=0 /machines' 'load={"wbe":1} mean "web"' 'trial=rolout mean "rollout"' 'images=1 a list' 'traces=no.json no.json'; do
+for wrong in 'machines=0 /nodes' 'load={"wbe":1} mean "web"' 'trial=rolout mean "rollout"' 'images=1 a list' 'traces=no.json no.json'; do
   exits 2 "$SIMULATE" run "$web" --set "${wrong%% *}"
   says err "${wrong#* }"
 done

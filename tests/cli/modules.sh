@@ -16,7 +16,7 @@ mkdir "$scratch/empty"
 cd "$scratch/empty"
 for name in raft/partition raft/partition.json scenarios/raft/partition.json; do
   exits 0 "$SIMULATE" run "$name" --seed 7
-  says out 'digest 202cff4315316a8f'
+  says out 'digest 46d7276974eed871'
 done
 exits 0 "$SIMULATE" list --scenarios
 grep -qx raft/partition "$scratch/out" || fail "list --scenarios lacks raft/partition"

@@ -56,7 +56,7 @@ done
 END
 ran 1 --set 'clients=[{"workload": "set", "reads": 0, "think": "500ms"}]'
 says out 'violation of servers.set-full'
-ran 1 --set 'clients=[{"workload": "register", "reads": "4%", "think": "500ms"}]'
+ran 1 --set final_reads=false --set 'clients=[{"workload": "register", "reads": "4%", "think": "500ms"}]'
 says out 'violation of servers.linearizable-kv'
 says out '14.000 virtual seconds'
 

@@ -57,18 +57,13 @@ says out 'has got no final read from n2'
 ran 0 --set duration=6s --set quiet=3s
 says out 'the quiet time is too short'
 
-# Edition 2 has them, and aims at the role that the servers declare.
-jq 'del(.final_reads) | .nemesis = {"edition": 2, "only": ["partition"]}' s.json >edition.json
-exits 0 "$SIMULATE" run edition.json --allow /bin/sh --bundle bundle.json
-json_holds bundle.json '.scenario | .final_reads and any(.nemesis.mix[]; .then and .partition.role == "leader") and all(.nemesis.mix[]; .partition)' || fail "edition 2 is: $(jq -c .scenario bundle.json)"
-no_match 'they need' out || fail "edition 2 misses nothing of its own: $(cat out)"
-
-# Edition 1 has neither, and says so.
-exits 0 "$SIMULATE" run edition.json --allow /bin/sh --set nemesis.edition=1
-says out 'faults that aim at a leader and its successors: they need edition 2'
-says out 'replicas that no client has read'
-exits 0 "$SIMULATE" run edition.json --allow /bin/sh --set nemesis.edition=1 --set final_reads=true
-no_match 'no client has read' out || fail "the replicas have been read: $(cat out)"
+# They are the default, and the nemesis aims at the role that the servers declare.
+jq 'del(.final_reads) | .nemesis = {"only": ["partition"]}' s.json >usual.json
+exits 0 "$SIMULATE" run usual.json --allow /bin/sh --bundle bundle.json --trace trace.jsonl
+file_is bundle.json '.scenario | any(.nemesis.mix[]; .then and .partition.role == "leader") and all(.nemesis.mix[]; .partition)'
+contains trace.jsonl 'round 1 of the final reads begins'
+exits 0 "$SIMULATE" run usual.json --allow /bin/sh --set final_reads=false --trace trace.jsonl
+file_lacks trace.jsonl 'final reads begins'
 
 exits 2 "$SIMULATE" run s.json --allow /bin/sh --set 'clients=[]'
 says err 'it needs clients of real servers'

@@ -22,6 +22,4 @@ for behaviour in linux-host docker; do
 done
 sees linux-host kill late ConnectionRefusedError
 sees docker kill late gaierror
-sees plain kill idle ConnectionResetError
-sees plain pause late TimeoutError
 finish

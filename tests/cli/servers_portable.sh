@@ -23,18 +23,8 @@ for name in $programs; do
 done
 for trap in cpuid rdtsc; do exits 0 ./without $trap "$SIMULATE" replay c.bundle --allow /bin/sh; done
 
-# A bundle of a release keeps the rules of its machine, and so does one that is made of it.
-stored=$source/tests/released/6dc60fee/program-bundles/image.json
-if [ "$(uname -m)" = x86_64 ]; then
-  jq '.host += {calls: 2, cpuid_traps: false, rdtsc_traps: true} | del(.digest, .run, .events)' c.bundle >former.bundle
-  exits 0 "$SIMULATE" export former.bundle --allow /bin/sh --to jsonl
-  says out '\[vdso\]'
-  no_match 756d6953 out || fail "it has seen the brand of the simulated processor"
-  stored=c.bundle
-fi
-
 # A bundle of the other processor can be looked at, and replay says why it does not run.
-jq '.host.processor = "riscv64"' "$stored" >other.bundle
+jq '.host.processor = "riscv64"' c.bundle >other.bundle
 exits 2 "$SIMULATE" replay other.bundle --allow /bin/sh
 says err 'its programs ran on riscv64, and this machine has .* `simulate view`'
 exits 0 "$SIMULATE" export other.bundle --allow /bin/sh --to jsonl

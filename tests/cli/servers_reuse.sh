@@ -128,7 +128,7 @@ set -- test --image db=db.tar --image app=i.tar --seeds 1 --jobs 1
 exits 1 "$SIMULATE" "$@"
 says err 'app starts before db is ready'
 says out 'reuse=nothing'
-exits 1 "$SIMULATE" run faultline-test/scenario.json --allow /bin/sh --set nemesis.until=0s --trace trace.jsonl
+exits 1 "$SIMULATE" run faultline-test/scenario.json --allow /bin/sh --set nemesis=none --trace trace.jsonl
 grep -q 'it reuses the disk' trace.jsonl || fail "the database is not reused: $(cat err)"
 aims_at() { json_holds faultline-test/scenario.json 'any(.nemesis.mix[]; .preempt.of? == $of or (.at_call and .kill.of? == $of))' --arg of "$1"; }
 aims_at app || fail "no fault aims at the code of the application"

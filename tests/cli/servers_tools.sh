@@ -86,7 +86,7 @@ scenario 1 '"command": "sh server.sh"' '"duration": "20s", "nemesis": {"every": 
 sed -i 's|"probe.py"|"server.sh", "server.sh:/.copy"|' s.json
 exits 1 "$SIMULATE" sweep s.json --allow /bin/sh --seeds 1..4 --out bugs
 for bundle in bugs/*.json; do break; done
-exits 0 "$SIMULATE" run s.json --allow /bin/sh --set nemesis.until=0s --verify
+exits 0 "$SIMULATE" run s.json --allow /bin/sh --set nemesis=none --verify
 exits 1 "$SIMULATE" replay "$bundle" --allow /bin/sh
 says out 'confirmed: the digest'
 exits 0 "$SIMULATE" shrink "$bundle" --allow /bin/sh --out small.json

@@ -12,7 +12,7 @@ cp "$FAULTLINE_SOURCE_DIR/tests/servers/sharing.py" probe.py
 for program in files 'database delete' 'database wal' unix; do
   scenario 3 "\"command\": \"python3 -S probe.py $program\", \"volumes\": [\"v:/shared\"], \"on_exit\": \"done\"" \
     '"duration": "200s", "quiet": "30s", "faults": [{"at": "0s", "partition": "n1", "for": "100s"}]'
-  if [ "$program" = unix ]; then ran 3; else ran 0; fi
+  ran 0
 done
 
 scenario 2 '"command": "python3 -S probe.py lock", "volumes": ["v:/shared"]' \

@@ -33,7 +33,7 @@ number() {
 
 touch "$scratch/before" "$scratch/out" "$scratch/err"
 status=0
-"$SIMULATE" run scenarios/mutants/raft-votes-not-voters.json --seed 1 --bundle "$bundle" >"$scratch/report" || status=$?
+"$SIMULATE" run scenarios/mutants/raft-votes-not-voters.json --seed 28 --bundle "$bundle" >"$scratch/report" || status=$?
 [ "$status" -eq 1 ] || fail "the mutant was not caught"
 cp "$bundle" "$scratch/original"
 
@@ -45,7 +45,7 @@ if grep -v "^reproduce" "$scratch/out" | grep -E '^.{81}'; then fail "a line of 
 [ "$(sed -n '/^event  *time/,$p' "$scratch/out" | wc -l)" -le 24 ] || fail "the story is longer than a screen: $(wc -l <"$scratch/out") lines"
 grep -q "^mutant     first acts in event" "$scratch/out" || fail "the mutant is not told: $(cat "$scratch/out")"
 for word in "is leader now" "^verdict    violation of raft.election-safety" "were both elected leader of term" \
-  "^after  *[0-9]* events" "^nodes  *store has [0-9] nodes, not 5" "^seed  *[0-9]*, not 1" "^shrunk .* none of what is left can go" "^reproduce .* replay $small"; do
+  "^after  *[0-9]* events" "^nodes  *store has [0-9] nodes, not 5" "^seed  *[0-9]*, not 28" "^shrunk .* none of what is left can go" "^reproduce .* replay $small"; do
   grep -q -e "$word" "$scratch/out" || fail "nothing says \"$word\": $(cat "$scratch/out")"
 done
 
@@ -89,7 +89,7 @@ shrunk 0 "$bundle" --time-limit 0s --out "$scratch/none.json"
 grep -q "stopped before its end" "$scratch/out" || fail "a time limit of nothing is not told"
 
 # Ctrl-C: the smallest so far, of a run that takes long.
-exits 1 "$SIMULATE" run scenarios/mutants/raft-commit-old-term.json --seed 163 --bundle "$scratch/long.json"
+exits 1 "$SIMULATE" run scenarios/mutants/raft-commit-old-term.json --seed 55 --bundle "$scratch/long.json"
 "$SIMULATE" shrink "$scratch/long.json" --out "$scratch/stopped.json" >"$scratch/out" 2>"$scratch/err" &
 shrinker=$!
 sh tests/support/interrupt.sh "$shrinker" || fail "it ended before Ctrl-C"
@@ -114,7 +114,7 @@ refused 2 'violates no claim: there is nothing to shrink' "$scratch/sound.json"
 
 # The nodes and the seed stay on request.
 shrunk 0 "$bundle" --keep-nodes --keep-seed --runs 3000 -j 1 --json --out "$scratch/kept.json"
-grep -q '"after":{"nodes":5,.*"seed_before":1,"seed_after":1,' "$scratch/out" || fail "nodes or the seed are gone: $(cat "$scratch/out")"
+grep -q '"after":{"nodes":5,.*"seed_before":28,"seed_after":28,' "$scratch/out" || fail "nodes or the seed are gone: $(cat "$scratch/out")"
 
 # The bully algorithm does not tolerate loss, so no message may be left out.
 "$SIMULATE" sweep mutants/election-no-second-election --stop-after 1 --out "$scratch/bully" >/dev/null || [ $? -eq 1 ]

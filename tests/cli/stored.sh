@@ -52,10 +52,11 @@ ends 2 export absent.json --today --to csv
 ends 2 export small.json --stored --to csv
 version=$("$SIMULATE" --version | cut -d ' ' -f 2)
 ends 4 replay mended.json
-file_has out "^replay     not confirmed: this is today's run"
+file_has out "^replay     not confirmed: today's run is another one. raft.election-safety does not fail today"
+file_has out '^stored     violation of raft.election-safety'
 file_has out "^versions   stored by version 0.0.7.*, run by version $version"
 ends 4 replay mended.json --json
-file_has out '"replay":{"same_run":false,"stored_by":"version 0.0.7'
+file_has out '"replay":{"same_run":false,"same_claim_fails":false,"stored_by":"version 0.0.7'
 for command in why shrink "diff bug.json" "replay --follow 5" "replay --until 5" "replay --until violation --stop-early"; do
   # shellcheck disable=SC2086
   ends 4 $command mended.json

@@ -22,7 +22,7 @@ mkdir labs
 cp -R "$root/tests/labs/own/echo" labs
 sed -i 's/"seeds": 40/"seeds": 1/; s/"seeds": 20/"seeds": 2000/' labs/echo/lab.json
 expect 0 Echo start echo --labs labs
-sed 's/.*"scenario":\({.*}\)}$/\1/' "$root/labs/two-leaders/3-run.json" | tee labs/echo/vote.json >echo/vote.json
+sed 's/.*"scenario":\({.*}\)}$/\1/' "$root/labs/two-leaders/3-run.json" | sed 's/^{/{"skip": ["clients.progress"], /' | tee labs/echo/vote.json >echo/vote.json
 (cd echo && expect 1 'A short run' check --labs ../labs)
 expect 0 echo grade echo --labs labs --junit marks.xml
 event=$("$SIMULATE" replay echo/failures/2.json | sed -n 's/^  *at [0-9.]*s, event \([0-9]*\).*/\1/p')

@@ -80,7 +80,7 @@ END
 exits 1 "$SIMULATE" test --seeds 1
 says out 'app.keeps-running .*ConnectionRefusedError'
 sed -i 's/depends_on: .db./depends_on: {db: {condition: service_healthy}}/' compose.yaml
-exits 0 "$SIMULATE" test --seeds 1 --set nemesis.until=0s
+exits 0 "$SIMULATE" test --seeds 1 --set nemesis=none
 says out 'not checked:.*the data'
 says out 'assumed:.* app is a job'
 
@@ -123,7 +123,7 @@ exits 0 "$SIMULATE" test "$cases/dotted.yaml" --seeds 1
 # A stop signals the main process alone.
 cp "$cases/term-child.py" .
 echo 'services: {s: {image: x, command: python3 /t.py, volumes: ["./term-child.py:/t.py"]}}' >compose.yaml
-set -- --seeds 1 --set nemesis.until=0s --set 'faults=[{"at": "1s", "for": "2s", "stop": "s"}]'
+set -- --seeds 1 --set nemesis=none --set 'faults=[{"at": "1s", "for": "2s", "stop": "s"}]'
 exits 0 "$SIMULATE" test "$@"
 exits 0 "$SIMULATE" test "$@" --run 's=python3 /t.py'
 exits 1 "$SIMULATE" test "$@" --set 'systems.s.config.stop_signal=""'

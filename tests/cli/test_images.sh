@@ -11,7 +11,7 @@ pack() { # CONFIG [OPTION...]
 }
 
 tested() { tested_with_image "$@" --no-traffic; }
-calm() { tested "$@" --seeds 1 --set nemesis.until=0s; }
+calm() { tested "$@" --seeds 1 --set nemesis=none; }
 
 setting() { # SERVICE NAME JSON
   python3 -c 'import json, sys
@@ -170,11 +170,3 @@ grep -q '"web.service-returns": "370s"' faultline-test/scenario.json || fail "a 
 sed -i 's/check: {/&user: stranger, /' compose.yaml
 tested 3 --no-nemesis --exit-code-from check
 says out 'has no user stranger'
-
-# With the defaults of 0.4, a health check gets less time than its file asks for, and the report says so.
-cat >compose.yaml <<'END'
-services:
-  web: {image: x, command: httpd -f, healthcheck: {test: "true", timeout: 30s}}
-END
-calm 0 --defaults 0.4
-says out 'healthcheck.timeout beyond 10s of web'

@@ -1,5 +1,5 @@
 #!/bin/sh
-# The options of simulate test for the edition of its nemesis, its classes of faults, and their beginning.
+# The options of simulate test for the classes of its faults, and their beginning.
 set -eu
 # shellcheck source=tests/servers/common.sh
 . "$FAULTLINE_SOURCE_DIR/tests/servers/common.sh"
@@ -21,14 +21,10 @@ scenario_is() {
 }
 
 tested 0 --no-round
-says out 'faults that aim at a leader among replicas (--nemesis-edition 2)'
-scenario_is 'any(.nemesis.mix[]; .then) | not'
-tested 0 --no-round --nemesis-edition 2 --without-faults power-loss,preemption
+scenario_is 'any(.nemesis.mix[]; .then)'
+tested 0 --no-round --without-faults power-loss,preemption
 scenario_is 'any(.nemesis.mix[]; .then) and ([.nemesis.mix | .. | objects | .crash, .preempt] | any | not)'
 says out 'faults that the nemesis is without: power-loss, preemption'
-no_match 'aim at a leader' out || fail "edition 2 has those faults: $(cat out)"
-tested 0 --no-nemesis
-no_match 'nemesis-edition' out || fail "that advice would be refused: $(cat out)"
 tested 0 --only-faults kill
 scenario_is 'all(.nemesis.mix[]; .kill or .stop)'
 
@@ -42,4 +38,3 @@ other_text "$later" "$(digest)" || fail "--faults-at has no effect"
 
 tested 2 --only-faults kil
 says err 'did you mean "kill"'
-tested 2 --nemesis-edition 3

@@ -58,14 +58,12 @@ exits 0 "$SIMULATE" shrink "$bundle" --out small.json
 exits 1 "$SIMULATE" replay small.json
 says out 'violation of gossip.convergence'
 
-# ---- Patience, and its editions.
+# ---- Patience.
 recovery=$FAULTLINE_SOURCE_DIR/tests/recovery
 reports 0 'claim("raft.keeps-up").slow_seconds > 100' "$recovery/recovers/catching-up.json" --seed 3
 reports 1 'claim("raft.keeps-up").message | contains("strict")' "$recovery/recovers/catching-up.json" --strict
-reports 1 '.violation == "raft.keeps-up"' "$recovery/recovers/catching-up.json" --set liveness=scaled --bundle slow.json
-# As release 0.4 wrote it.
-jq 'del(.patient, .scenario.liveness)' slow.json >released.json
-exits 1 "$SIMULATE" replay released.json
+# A stored scenario may name the rule of release 0.4.
+reports 0 'claim("raft.keeps-up").slow_seconds > 100' "$recovery/recovers/catching-up.json" --seed 3 --set liveness=scaled
 exits 1 "$SIMULATE" run "$recovery/stuck/follower-stuck.json" --bundle stuck.json
 exits 1 "$SIMULATE" replay stuck.json
 reports 1 '.violation == "raft.keeps-up"' "$recovery/stuck/follower-stuck.json" --set duration=9s --set quiet=500ms

@@ -65,15 +65,12 @@ services:
     command: python3 -S /web.py host 404 500 tls backend silent
     ports: ["127.0.0.1:81:8000/tcp", {target: 8001}, "8002", "8003", "8004", "8005", "53:53/udp"]
 END
-exits 0 "$SIMULATE" test --seeds 1 --set nemesis.until=0s
+exits 0 "$SIMULATE" test --seeds 1 --set nemesis=none
 says out ':8000/ 2xx,302 request web=GET :8001/ 2xx,404 request web=GET :8004/ 2xx scen'
 for said in 'to store:6379: without' 'to fragile:8000: without' 'web:8003: [^:]* not HTTP' 'web:8005: [^:]* no answer' '53/udp' \
   'web:8002: [^:]* status 500' 'other paths of web:8000'; do
   says out "$said"
 done
-exits 0 "$SIMULATE" test --seeds 1 --set nemesis.until=0s --defaults 0.4 --out former
-says out ':8000/ 2xx,3xx request web=GET :8001/ 2xx,3xx,404 request web=GET :8002/ 2xx,3xx,500 request web=GET :8004/ 2xx,3xx scen'
-says out 'status 500 of web:8002/'
 
 # Named requests, and promises.
 echo 'KEY=a b' >.env

@@ -5,7 +5,7 @@ set -eu
 # shellcheck source=tests/support/script.sh
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
 
-# A vote that arrives twice and is counted twice. The decisive event is the request that reached one server twice.
+# A vote that arrives twice and is counted twice. A decisive event is the one whose vote reaches the candidate twice.
 "$SIMULATE" run scenarios/mutants/raft-votes-not-voters.json --seed 1 --bundle "$scratch/bug.json" >"$scratch/out" || [ $? -eq 1 ]
 "$SIMULATE" why "$scratch/bug.json" >"$scratch/one"
 "$SIMULATE" why scenarios/mutants/raft-votes-not-voters.json --seed 1 --events 1 >"$scratch/of-seed"
@@ -17,7 +17,7 @@ grep -v '^tried' "$scratch/first" >"$scratch/one.told"
 grep -v '^tried' "$scratch/two" >"$scratch/two.told"
 same_bytes "$scratch/one.told" "$scratch/two.told" || fail "two threads tell something else than one"
 grep -q '^the risk rises from .* to 100 %$' "$scratch/one" || fail "no event made it certain: $(cat "$scratch/one")"
-tr -s ' \n' ' ' <"$scratch/one" | grep -q 'RequestVote reaches [^;]*n2 after [^;]*n2 after' || fail "the request that arrived twice is not told: $(cat "$scratch/one")"
+tr -s ' \n' ' ' <"$scratch/one" | grep -q ' Vote reaches n2 after [^;]*, n2 after' || fail "the vote that arrived twice is not told: $(cat "$scratch/one")"
 "$SIMULATE" why "$small" --json >"$scratch/json"
 grep -q '"claim":"raft.election-safety"' "$scratch/json" && grep -q '"decisive":\[{"event":' "$scratch/json" || fail "the JSON lacks something"
 

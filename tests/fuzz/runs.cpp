@@ -10,8 +10,8 @@
 #include <string_view>
 
 #include "protocols/catalog.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/export/export.hpp"
-#include "sim/scenario/json.hpp"
 #include "sim/scenario/timeline_recorder.hpp"
 #include "sim/trace/jsonl.hpp"
 

@@ -3,7 +3,7 @@
 #include <cstdlib>
 #include <string>
 
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "tools/traces/documents.hpp"
 #include "tools/traces/model.hpp"
 

@@ -48,7 +48,7 @@ exits 0 buildah run "$(buildah from --pull-never localhost/ci)" sh -c 'clang-tid
 user=$(buildah from --pull-never localhost/user)
 runs() { exits "$1" buildah run --user nobody --workingdir /tmp "$user" sh -e -c "$2"; }
 runs 0 'simulate run raft/partition --seed 7 && simulate view raft/partition --screenshot run.png'
-says out 'digest 202cff4315316a8f'
+says out 'digest 46d7276974eed871'
 runs 1 'simulate lab start ask-twice && cd ask-twice && simulate lab check'
 runs 0 'test -x ask-twice/build/lab'
 runs 0 'simulate maelstrom test -w broadcast --bin "$FAULTLINE_FILES/examples/maelstrom/broadcast.py" --node-count 2 --time-limit 2'
@@ -59,4 +59,4 @@ builds "$(jq -r .build.target $settings)"
 develop=$(buildah from --pull-never "localhost/$(jq -r .build.target $settings)")
 exits 0 buildah run --volume "$scratch/windows:$(jq -r .workspaceFolder $settings)" --volume "$cache:O" "$develop" \
   sh -c "$(jq -r .postCreateCommand $settings)"
-says out 'digest 202cff4315316a8f'
+says out 'digest 46d7276974eed871'

@@ -15,7 +15,7 @@ cd "$scratch/empty"
 for prefix in "$scratch/tar" "$scratch/deb/usr"; do
   simulate=$prefix/bin/simulate
   exits 0 "$simulate" run raft/partition --seed 7
-  says out 'digest 202cff4315316a8f'
+  says out 'digest 46d7276974eed871'
   [ ! -s "$scratch/err" ] || fail "the package has built something: $(cat "$scratch/err")"
   exits 0 "$simulate" list --scenarios
   says out raft/partition

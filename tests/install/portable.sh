@@ -23,7 +23,7 @@ case $1 in
     tar -xzf "$1" -C "$prefix" --strip-components 1
     ;;
 esac
-cp -R "$FAULTLINE_SOURCE_DIR/tests/released/6dc60fee" "$root/opt/stored"
+cp -R "$FAULTLINE_SOURCE_DIR/tests/released/e59751d8" "$root/opt/stored"
 cp -R "$FAULTLINE_SOURCE_DIR/tests/labs" "$root/opt/solutions"
 files=/opt/faultline/share/faultline
 
@@ -38,7 +38,7 @@ grep -q libstdcxx "$prefix/share/doc/faultline/bundled/packages.tsv" || fail "th
 no_match -r -l -F "$FAULTLINE_SOURCE_DIR/build" "$prefix/bin" "$prefix/lib" "$prefix/include" "$prefix/share" || fail "these files name the folder of the build"
 
 user 0 'simulate run raft/partition --seed 7'
-says out 'digest 202cff4315316a8f'
+says out 'digest 46d7276974eed871'
 user 0 'simulate schema && simulate sweep raft/partition --seeds 1..4 --jobs 2'
 user 0 'simulate view raft/partition --seed 7 --screenshot run.png && test -s run.png'
 user 0 "simulate run $files/scenarios/manifests/web.yaml && simulate import /opt/stored/inputs/traces.pb.gz --out model.json"

@@ -38,10 +38,6 @@ done
 
 sh "$here/module.sh" "$scratch/prefix"
 
-# Every header of a release is still at its path.
-sed -n 's/^\([^# ][^ ]*\).*/#include "\1"/p' "$FAULTLINE_SOURCE_DIR/cmake/moved-headers.txt" "$FAULTLINE_SOURCE_DIR"/tests/released/*/headers.txt |
-  "$cxx" -std=c++23 -E -I"$scratch/prefix/include/faultline" -x c++ - >/dev/null
-
 # The programs of the pages are such projects too.
 sh "$here/readme.sh" "$cmake" "$cxx" "$scratch/prefix"
 # shellcheck source=tests/support/skip.sh

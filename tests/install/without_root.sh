@@ -16,7 +16,7 @@ says err 'lacks: g++ 16 (found none); cmake 4.4 (found none).* micromamba'
 
 give_micromamba
 exits 0 in_root nobody './faultline demo'
-says out 'digest 202cff4315316a8f'
+says out 'digest 46d7276974eed871'
 file_has "$root/work/build/logs/configure.log" "The viewer's window: ON"
 in_environment='export PATH=/work/build/conda/bin:$PATH'
 exits 0 in_root nobody "$in_environment; ctest --test-dir build/release --no-tests=error --output-on-failure -R '^page.docs/start/break-raft'"

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "sim/core/parse_json.hpp"
 #include "sim/core/random.hpp"
-#include "sim/scenario/json.hpp"
 #include "tests/unit/catch.hpp"
 
 namespace json = sim::maelstrom::json;

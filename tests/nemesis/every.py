@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Sweeps every stock scenario under an edition of the nemesis. Each must end, and hold unless the scenario itself explains why not.
+"""Sweeps every stock scenario under the ready-made nemesis. Each must end, and hold unless the scenario itself explains why not.
 
 A failure is explained if the scenario is meant to fail or expects certain results of its steps, if the seed holds without the
 scenario's own faults and bounds, or if given-up.tsv says why it does not promise the claim. An undecided seed is also explained if
@@ -73,14 +73,13 @@ def main():
     parser.add_argument("simulate")
     parser.add_argument("first_seed", type=int)
     parser.add_argument("last_seed", type=int)
-    parser.add_argument("--edition", type=int, choices=(1, 2), default=1)
     options = parser.parse_args()
     rows = [line.split("\t") for line in (HERE / "given-up.tsv").read_text().splitlines() if not line.startswith("#")]
     given_up = {(name, claim, int(code)) for name, claims, codes, _ in rows for claim in claims.split() for code in codes.split()}
     names = [f"{path.parent.name}/{path.stem}" for path in sorted(SCENARIOS.glob("*/*.json")) if path.parent.name != "mutants"]
     cases = [(name, seed) for seed in range(options.first_seed, options.last_seed + 1) for name in names]
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        results = list(pool.map(lambda case: result(options.simulate, *case, {"edition": options.edition}, given_up), cases))
+        results = list(pool.map(lambda case: result(options.simulate, *case, "default", given_up), cases))
     print(", ".join(f"{results.count(kind)} {kind}" for kind in ("holds", "explained", "failed")))
     return 1 if "failed" in results else 0
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Sweeps every stock protocol under an edition of the nemesis, and exits with 1 if one does not hold."""
+"""Sweeps every stock protocol under the ready-made nemesis, and exits with 1 if one does not hold."""
 import argparse
 import json
 import re
@@ -28,10 +28,10 @@ def protocols_without_case() -> set[str]:
     return stock - {system["protocol"] for case in cases() for system in scenario_of(case)["systems"]}
 
 
-def holds(simulate: str, case: str, edition: int, work: Path, sweep_options: list[str]) -> bool:
+def holds(simulate: str, case: str, work: Path, sweep_options: list[str]) -> bool:
     name, *assignments = case.split()
     path = work / f"{name.replace('/', '-')}.json"
-    path.write_text(json.dumps(scenario_of(case) | {"nemesis": {"edition": edition}}))
+    path.write_text(json.dumps(scenario_of(case) | {"nemesis": "default"}))
     arguments = [str(path)] + [f"--set={assignment}" for assignment in assignments]
     done = subprocess.run([simulate, "sweep", *arguments, "--json", *sweep_options], capture_output=True, text=True, check=False)
     if done.returncode not in (0, 1, 3):
@@ -52,7 +52,6 @@ def main() -> int:
     parser.add_argument("simulate")
     parser.add_argument("work", type=Path, help="a folder for the scenarios")
     parser.add_argument("--only", default="", help="a regular expression for lines of cases.txt")
-    parser.add_argument("--edition", type=int, choices=(1, 2), default=2)
     options, sweep_options = parser.parse_known_args()
     if missing := protocols_without_case():
         sys.exit(f"tests/nemesis/cases.txt has no scenario with {', '.join(sorted(missing))}")
@@ -60,7 +59,7 @@ def main() -> int:
     if not chosen:
         sys.exit(f"no case matches {options.only}")
     options.work.mkdir(parents=True, exist_ok=True)
-    results = [holds(options.simulate, case, options.edition, options.work, sweep_options) for case in chosen]
+    results = [holds(options.simulate, case, options.work, sweep_options) for case in chosen]
     return 0 if all(results) else 1
 
 

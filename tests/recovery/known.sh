@@ -19,6 +19,7 @@ is_stuck() { # NAME REASON
 }
 is_stuck follower-stuck 'n3 has applied'
 is_stuck leaders-flap 'no leader can commit'
+is_stuck crash-of-a-crashed-node 'no leader'
 is_stuck livelock 'no leader can commit'
 is_stuck noop-missing 'no leader can commit'
 is_stuck no-writes 'no [a-z]* succeeds'
@@ -45,9 +46,6 @@ says out 'violation of clients.progress'
 exits 1 "$SIMULATE" run mutants/saga-service-repeated-unanswered --set systems.1.cost=20ms --set systems.2.cost=20ms
 says out 'violation of saga.repeated-is-answered'
 
-exits 0 "$SIMULATE" run raft/partition --set nemesis=default
-says out 'partitions that last for good'
-# Edition 1 of the nemesis leaves any fault outside a majority, also one that the system does not tolerate.
-exits 1 "$SIMULATE" run isr/failover --seed 4 --set nemesis=default
-says out '"core": "majority"'
-exits 0 "$SIMULATE" run isr/failover --seed 4 --set nemesis=default --set core=tolerated
+# The scenario's "core": "majority" would leave any fault outside a majority, also one that the system does not tolerate.
+exits 0 "$SIMULATE" run isr/failover --seed 4 --set nemesis=default
+says out '"core": "majority": .* only tolerated faults stay'

@@ -18,8 +18,8 @@
 #include <vector>
 
 #include "protocols/catalog.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/core/random.hpp"
-#include "sim/scenario/json.hpp"
 #include "sim/scenario/run.hpp"
 #include "tests/recovery/bare_state.hpp"
 

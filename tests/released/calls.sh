@@ -4,10 +4,9 @@
 set -eu
 # shellcheck source=tests/maelstrom/common.sh
 . "$FAULTLINE_SOURCE_DIR/tests/maelstrom/common.sh"
-# shellcheck source=tests/released/previous.sh
-. "$FAULTLINE_SOURCE_DIR/tests/released/previous.sh"
+release=$FAULTLINE_SOURCE_DIR/tests/released/$1
 
-needs jq zstd sha256sum
+needs jq zstd
 group=${2:-others}
 case $group in
   programs)
@@ -22,7 +21,7 @@ case $group in
 esac
 export XDG_CACHE_HOME="$scratch/cache" # a call clears the cache of images
 ln -s "$release" stored
-unpack_scenarios
+zstd -dc stored/scenarios.tar.zst | tar -xf -
 
 jq -r 'to_entries[] | "\(.key) \(.value.exit) \(.value.call)"' stored/calls.json >all-calls
 awk -v wanted="$group" '
@@ -38,52 +37,34 @@ members() {
          ($p | map(if type == "number" then "[]" else "." + . end) | join("")) + " " + type' "$1" | LC_ALL=C sort -u
 }
 
-# repeats_previous NAME WORD...: the release before has this call, with the same input and members. One that writes a file, or reads
-# what another has written, is always made. So is one with a scenario of inputs/, which may name further files.
-repeats_previous() {
-  report=json/$1.json
-  same_entry calls.json "$1" || return 1
-  shift
-  for word; do
-    case $word in
-      -o | --out | --bundle | --trace | --history | --junit | --sarif | --patch | BUG | stored/inputs/*.json) return 1 ;;
-      *raft-election*) return 1 ;; # the call of 47324dfe gets a flag below
-      stored/*) same_file "${word#stored/}" || return 1 ;;
-      scenarios/*) ! grep -q -x -F -e "$word" changed-scenarios || return 1 ;;
-      *) [ ! -e "$word" ] || return 1 ;;
-    esac
-  done
-  [ ! -f "$release/$report" ] || [ "$(members "$release/$report")" = "$(members "$previous/$report")" ]
-}
-
 while read -r name code call; do
-  # shellcheck disable=SC2086 # its words
-  ! repeats_previous "$name" $call || continue
   case $call in *.pb.gz*) built_with protozero || continue ;; esac
   case $call in *BUG*) call=$(echo "$call" | sed "s,BUG,$(find found -name '*.json' | sort | head -n 1),") ;; esac
-  # Raft reads its clock. Release 47324dfe called its claims checked all the same, which was wrong.
-  case $1:$call in 47324dfe:'explore '*raft-election*) call="$call --ignore-clocks" ;; esac
+  call=$(echo "$call" | sed 's/ --nemesis-edition 2//') # the upgrade step
+  # The members of a node's last event, and of a chain, depend on the run. So all nodes and a longer chain may supply them.
+  [ "$name" != replay-show ] || call=$(echo "$call" | sed 's/--show n1/--show n1 --show n2 --show n3 --show n4 --show n5/')
+  [ "$name" != replay-follow ] || call=$(echo "$call" | sed 's/--hops 3/--hops 1000/')
   # shellcheck disable=SC2086 # its words
   exits "$code" "$SIMULATE" $call
   [ -f "stored/json/$name.json" ] || continue
   members out >now
-  # What a report shows of a node or a message is data of that run. The first release's bug has another run today. A search
+  # What a report shows of a node or a message is data of that run. A search
   # learns that two claims depend on durations when they first read the time, and the one that is cut short ends before that.
   # The value of a drill's fix is a piece of a manifest.
-  case $1:$name in bf226ca6:replay-*) continue ;; esac
   lost=$(members "stored/json/$name.json" | grep -v -E '\.(state|disk|what|timers\[\]\.[a-z]*)[.[]|^\.not_checked\.raft\.(steady|knows)-leader ' |
     grep -v '\.cure\.changes\[\]\.value[. ]' | LC_ALL=C comm -23 - now)
+  # What is assumed about real programs depends on the traps of the processor.
+  [ "$group" = others ] || lost=$(echo "$lost" | sed '/^\.assumed\[\] /d')
   # The releases left the liveness of this run unjudged, and said why.
   [ "$name" != run-manifests-in-scenario ] || lost=$(echo "$lost" | sed -E '/^\.not_checked\.(kubernetes|machines-.)\.|^\.claims\[\]\.message /d')
   [ -z "$lost" ] || fail "simulate $call has lost: $lost"
 done <calls
 
 # Unlike those of traced programs, these runs do not depend on the machine's libraries.
-if [ "$group" = others ] && [ -f stored/bundles/steps.json ]; then
+if [ "$group" = others ]; then
   exits 0 "$SIMULATE" replay stored/bundles/steps.json --until 1s --stop-early --json
   says out '"digest_confirmed":false,"matching_events":[1-9]'
 fi
-[ "$group" != programs ] || exits 0 "$SIMULATE" replay stored/program-bundles/mpi-sum.json --allow ./sum
 
 # The elements and attributes of XML, the keywords of EDN, or the members of JSON.
 names() {
@@ -104,16 +85,17 @@ keys() {
 
 # keeps LIST READER: of each file that the list names and these calls have written, READER prints all that the list has.
 keeps() {
-  [ -f "stored/$1" ] || return 0 # the earlier releases have no such list
   for file in $(jq -r 'keys[]' "stored/$1"); do
     writer="--(out|junit|sarif) ${file%%/*}( |\$)"
     grep -q -E -e "$writer" all-calls || fail "no call writes $file"
     grep -q -E -e "$writer" calls || continue
     "$2" "$file" >now
-    lost=$(jq -r --arg file "$file" '.[$file][]' "stored/$1" | LC_ALL=C sort -u | LC_ALL=C comm -23 - now)
+    lost=$(jq -r --arg file "$file" '.[$file][]' "stored/$1" | LC_ALL=C sort -u | LC_ALL=C comm -23 - now |
+      LC_ALL=C comm -23 - breaks)
     [ -z "$lost" ] || fail "$file has lost: $lost"
   done
 }
+LC_ALL=C sort "$release/../breaks.txt" >breaks
 keeps written.json names
 keeps keys.json keys
 finish

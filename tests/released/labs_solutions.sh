@@ -74,18 +74,13 @@ can_run() { # LAB LANGUAGE
 
 keeps_points() { # RELEASE LAB LANGUAGE
   write_folders "$@"
-  # Finding the edition costs four checks, which is minutes for a part of the project. labs.sh does it for its stored folder.
-  case $2 in
-    project-*) stated=$number ;;
-    *) stated='' ;;
-  esac
-  exits 0 "$SIMULATE" lab grade whole --allow-programs --json marks.json ${stated:+--lab "$2" --edition "$stated"}
+  exits 0 "$SIMULATE" lab grade whole --allow-programs --json marks.json --lab "$2" --edition "$number"
   json_holds marks.json '.[0] | .points == .of' || fail "$*: it has lost points: $(cat out)"
-  [ -z "$stated" ] || return 0
-  cp least/progress.json before.json
-  (cd least && exits 0 "$SIMULATE" lab check)
-  json_holds least/progress.json '$before[0].solved - .solved == []' --slurpfile before before.json ||
-    fail "$*: it has lost a stage: $(cat least/progress.json)"
+  # A check is minutes for a part of the project. labs.sh makes one for its stored folder.
+  case $2 in project-*) return 0 ;; esac
+  (cd whole && exits 0 "$SIMULATE" lab check)
+  json_holds whole/progress.json '$before[0].solved - .solved == []' --slurpfile before least/progress.json ||
+    fail "$*: it has lost a stage: $(cat whole/progress.json)"
 }
 
 : >tested

@@ -3,34 +3,36 @@
 set -eu
 # shellcheck source=tests/support/script.sh
 . "$FAULTLINE_SOURCE_DIR/tests/support/script.sh"
-# shellcheck source=tests/released/previous.sh
-. "$FAULTLINE_SOURCE_DIR/tests/released/previous.sh"
+release=$FAULTLINE_SOURCE_DIR/tests/released/$1
 
 needs jq zstd
 cd "$scratch"
 ln -s "$release" stored
 
+# tells_stored_story CODE: of $bundle, whose $claim report.json has judged again.
+tells_stored_story() {
+  (exits "$1" "$SIMULATE" replay "$bundle")
+  if json_holds report.json .replay.same_claim_fails; then says out "$claim fails today"; else says out "$claim does not fail today"; fi
+  if json_holds "$bundle" 'has("run")'; then says out "^stored violation of $claim .* what happens "; fi
+}
+
 for bundle in stored/bundles/*.json; do
   status=0
   "$SIMULATE" replay "$bundle" --json >report.json 2>err || status=$?
   file_is "$bundle" .digest
+  claim=$(jq -r '.claim // ""' "$bundle")
   if [ "$(jq -r .digest report.json)" = "$(jq -r .digest "$bundle")" ]; then
-    violated=$(jq -r '[.claims[] | select(.status == "violated") | .name][0] // ""' report.json)
-    [ "$violated" = "$(jq -r '.claim // ""' "$bundle")" ] || fail "$bundle: the violated claim is \"$violated\""
-    [ "$status" -le 1 ] || fail "$bundle: exit $status"
-  else
-    # In the run of raft-grows, two new servers changed Raft's majority without any agreement. That was a wrong result.
-    # mesh-pays-twice pushed Envoy's timeout and circuit breakers to its sidecars, where Istio has none.
-    # In raft-fork and raft-partition, Raft's rounds of reads repeated a long probe.
-    # A seed keeps its run only from 5d909112 on.
-    case $1:$bundle in
-      5d909112:*/raft-grows.json | 5d909112:*/raft-fork.json | 5d909112:*/raft-partition.json) ;;
-      47324dfe:*/mesh-pays-twice.json | bf226ca6:*) ;;
-      *) fail "$bundle gives another run: $(cat err)" ;;
+    [ "$status" -ne 2 ] && [ "$status" -ne 4 ] || fail "$bundle: exit $status"
+    # These two were judged by the liveness rule of their releases. One system is only slow, and another claim finds the other stuck.
+    case $1/${bundle##*/} in
+      40c3eba1/balancer-nginx.json | 6dc60fee/stuck.json) tells_stored_story "$status" ;;
+      *) file_is report.json '(.violation // "") == $claim' --arg claim "$claim" ;;
     esac
+  else
     [ "$status" -eq 4 ] || fail "$bundle gives another run, and replay ends with $status: $(cat err)"
     [ -s err ] || fail "$bundle gives another run, and replay does not say so"
     (exits 4 "$SIMULATE" replay "$bundle" --until 1)
+    [ -z "$claim" ] || tells_stored_story 4
   fi
   rm -f run.csv
   "$SIMULATE" export "$bundle" --to csv --out run.csv 2>err || true
@@ -68,7 +70,6 @@ for trace in stored/traces/*; do
 done
 
 for history in stored/histories/*; do
-  if same_file "${history#stored/}" && same_entry stored.json "$history"; then continue; fi
   found=$("$SIMULATE" check "$history" --json | jq -c '{verdict, model, consistency, operations}')
   same_text "$found" "$(jq -c ".[\"$history\"] | {verdict, model, consistency, operations}" stored/stored.json)" || fail "$history: $found"
 done

@@ -80,7 +80,14 @@ def lock():
 def unix():
     time.sleep(INDEX)
     own = socket.socket(socket.AF_UNIX)
-    (own.bind if INDEX == 1 else own.connect)("/shared/socket")
+    if INDEX == 1:
+        own.bind("/shared/socket")
+        own.listen()
+        assert sorted(own.accept()[0].recv(1) for _ in range(2)) == [b"2", b"3"]
+    else:
+        own.connect("/shared/socket")
+        own.send(str(INDEX).encode())
+        time.sleep(1)
 
 
 START = time.monotonic()

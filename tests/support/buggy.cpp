@@ -7,7 +7,7 @@
 
 #include "sim/check/assertion.hpp"
 #include "sim/check/spec.hpp"
-#include "tools/host/modules/module.hpp"
+#include "sim/modules/module.hpp"
 
 namespace {
 

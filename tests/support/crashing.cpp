@@ -11,8 +11,8 @@
 #include <thread>
 
 #include "sim/check/spec.hpp"
+#include "sim/modules/module.hpp"
 #include "sim/script/script.hpp"
-#include "tools/host/modules/module.hpp"
 
 namespace {
 

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "tests/unit/catch.hpp"
 #include "tools/host/modules/loader.hpp"

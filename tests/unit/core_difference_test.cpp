@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "sim/core/difference.hpp"
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "tests/unit/catch.hpp"
 
 namespace {

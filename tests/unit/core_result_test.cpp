@@ -13,6 +13,12 @@ TEST_CASE("a Result is a std::expected") {
   CHECK(**sim::Result<std::unique_ptr<int>>(std::make_unique<int>(5)) == 5);
 }
 
+TEST_CASE("what std::expected's functions return converts to a Result") {
+  const sim::Result<int> bad = std::unexpected(sim::Error{.where = "/rate", .what = "negative"});
+  const sim::Result<int> mapped = bad.transform([](int n) { return n + 1; });
+  CHECK(mapped.error().where == "/rate");
+}
+
 TEST_CASE("a Result without a value succeeds or has an Error") {
   const auto validate = [](int rate) -> sim::Result<void> {
     if (rate < 0) return sim::Error{.where = "/rate", .what = "negative"};

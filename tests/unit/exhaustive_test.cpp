@@ -12,10 +12,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// The occasions of these two report a mutant some events late. A violation ends its run, so an earlier one would change the runs
-/// that the releases have stored.
-bool is_late(const std::string& claim) { return claim == "quorum.quorums-as-set" || claim == "synod.votes-are-for-it"; }
-
 /// Requires the same results in both ways, and returns them.
 sim::Report report_of_both(const sim::Scenario& scenario, std::uint64_t seed, const sim::Decisions& decisions = {}) {
   INFO(scenario.name << " seed " << seed);
@@ -26,12 +22,6 @@ sim::Report report_of_both(const sim::Scenario& scenario, std::uint64_t seed, co
   };
   const sim::Report exhaustive = report(true);
   sim::Report usual = report(false);
-  if (const sim::ClaimReport* first = exhaustive.violation(); first != nullptr && is_late(first->name)) {
-    const auto same = std::ranges::find(usual.claims, first->name, &sim::ClaimReport::name);
-    REQUIRE(same != usual.claims.end());
-    CHECK(same->status == sim::ClaimStatus::violated);
-    return usual;
-  }
   CHECK(usual.digest == exhaustive.digest);
   REQUIRE(usual.claims.size() == exhaustive.claims.size());
   for (std::size_t i = 0; i < usual.claims.size(); ++i) {

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/shrink/infection.hpp"
 #include "tests/unit/catch.hpp"
 

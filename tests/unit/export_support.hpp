@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
+#include "sim/core/parse_json.hpp"
 #include "sim/export/export.hpp"
-#include "sim/scenario/json.hpp"
 #include "tests/unit/catch.hpp"
 
 namespace export_test {

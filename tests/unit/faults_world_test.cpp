@@ -110,14 +110,14 @@ TEST_CASE("a node that restarts hears nothing before it has started", "[faults]"
   CHECK(started);
 }
 
-TEST_CASE("two crashes of one node are one", "[faults]") {
+TEST_CASE("a short crash within a long one does not end it", "[faults]") {
   World world = world_of(ticking_to_both());
   world.schedule_end(at(60_ms), world.schedule(at(10_ms), fault(FaultKind::crash, {kB})));
   const std::uint32_t second = world.schedule(at(20_ms), fault(FaultKind::crash, {kB}));
   world.schedule_end(at(30_ms), second);
   run_until(world, 40_ms);
-  CHECK(world.fault_hit(second).empty());
-  CHECK_FALSE(world.up(kB));  // the end of the second changes nothing, because the second had no effect
+  CHECK(world.fault_hit(second).size() == 1);
+  CHECK_FALSE(world.up(kB));
   run_until(world, 70_ms);
   CHECK(world.up(kB));
 }
@@ -163,13 +163,13 @@ TEST_CASE("where a pause says so, overdue timers fire before what arrived is rea
   }
 }
 
-TEST_CASE("a crash of a paused node forgets what waited", "[faults]") {
+TEST_CASE("a crash of a paused node forgets what waited, and the pause delays its next start", "[faults]") {
   World world = world_of(ticking_to_both());
-  world.schedule_end(at(150_ms), world.schedule(at(15_ms), fault(FaultKind::pause, {kB})));
+  world.schedule_end(at(155_ms), world.schedule(at(15_ms), fault(FaultKind::pause, {kB})));
   world.schedule_end(at(65_ms), world.schedule(at(55_ms), fault(FaultKind::crash, {kB})));
   run_until(world, 1_s);
   CHECK_FALSE(world.paused(kB));
-  CHECK(numbers_heard(world, kB) == std::set<std::uint64_t>{7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20});
+  CHECK(numbers_heard(world, kB) == std::set<std::uint64_t>{16, 17, 18, 19, 20});
 }
 
 TEST_CASE("a partition cuts its target off from all others of the system, and heals when it ends", "[faults]") {

@@ -1,8 +1,8 @@
 // Client reports besides reads and writes: any function with any input, and claims that belong to a workload.
 #include <string>
 
+#include "sim/core/parse_json.hpp"
 #include "sim/history/formats/formats.hpp"
-#include "sim/scenario/json.hpp"
 #include "sim/scenario/run.hpp"
 #include "tests/unit/catalog_support.hpp"
 #include "tests/unit/catch.hpp"

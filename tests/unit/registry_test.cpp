@@ -1,7 +1,7 @@
 // A registry's checks of the specs that it was given.
 #include "sim/scenario/registry.hpp"
 #include "sim/check/spec.hpp"
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "tests/unit/catch.hpp"
 

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "sim/check/spec.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/core/random.hpp"
-#include "sim/scenario/json.hpp"
 #include "sim/scenario/run.hpp"
 #include "tests/unit/catch.hpp"
 

@@ -4,7 +4,7 @@
 #include <set>
 
 #include "protocols/consensus/raft/spec.hpp"
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/scenario/run.hpp"
 #include "tests/unit/world_support.hpp"
 

@@ -9,7 +9,7 @@
 
 #include "protocols/parts/kv/client.hpp"
 #include "sim/check/spec.hpp"
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "tests/unit/catch.hpp"
 

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <string>
 
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/scenario/run.hpp"
 #include "tests/unit/catch.hpp"
 #include "tools/explore/search.hpp"

@@ -3,7 +3,7 @@
 #include <atomic>
 #include <chrono>
 
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "tests/support/models.hpp"
 #include "tests/unit/catch.hpp"
 #include "tests/unit/states_bench.hpp"

@@ -1,7 +1,7 @@
 // The story of a failure: what it has, what it leaves out, and how it words the fields of a message.
+#include "sim/core/parse_json.hpp"
 #include "sim/explain/layout.hpp"
 #include "sim/explain/teller.hpp"
-#include "sim/scenario/json.hpp"
 #include "tests/unit/timeline_support.hpp"
 
 namespace {

@@ -6,8 +6,8 @@
 #include <string>
 #include <tuple>
 
+#include "sim/core/parse_json.hpp"
 #include "sim/scenario/format.hpp"
-#include "sim/scenario/json.hpp"
 #include "tests/unit/timeline_support.hpp"
 
 namespace {

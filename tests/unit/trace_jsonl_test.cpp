@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/trace/jsonl.hpp"
 #include "tests/unit/world_support.hpp"
 

@@ -1,7 +1,7 @@
 // The viewer's whole past of an event, and the cuts that protocols announce.
 #include <algorithm>
 
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/trace/cuts.hpp"
 #include "tests/unit/catch.hpp"
 #include "tests/unit/viz_scene_support.hpp"

@@ -4,8 +4,8 @@
 #include <filesystem>
 
 #include "pilot.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/core/tree.hpp"
-#include "sim/scenario/json.hpp"
 #include "tests/unit/catch.hpp"
 
 namespace {

@@ -13,7 +13,7 @@ namespace {
 const char* const kRaft = "scenarios/raft/partition.json";
 const char* const kBroken = "scenarios/mutants/raft-vote-not-persisted.json";
 const char* const kExplained = "scenarios/mutants/raft-votes-not-voters.json";
-constexpr std::uint64_t kEvent = 5545;
+constexpr std::uint64_t kEvent = 5547;
 
 void select(Pilot& pilot, std::uint32_t event) {
   viz::select(pilot.ui, 0, event);

@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "pilot.hpp"
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "tests/unit/catch.hpp"
 #include "viz/app/start.hpp"
 #include "viz/model/offers.hpp"

@@ -4,7 +4,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "tools/host/modules/loader.hpp"
 
 namespace viz {

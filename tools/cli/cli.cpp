@@ -1,8 +1,9 @@
-#include "tools/cli/cli.hpp"
+#include "sim/cli/cli.hpp"
 
 #include "tools/cli/arguments.hpp"
 #include "tools/host/files/crash_report.hpp"
 #include "tools/host/files/manifest_files.hpp"
+#include "tools/host/os/exit.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/lab/program.hpp"
 #include "tools/parallel/mpi/process.hpp"

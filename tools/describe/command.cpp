@@ -7,7 +7,7 @@
 #include "sim/check/steps.hpp"
 
 #include "sim/core/names.hpp"
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/scenario/unknown_protocol.hpp"
 #include "tools/describe/overview.hpp"
 #include "tools/host/os/exit.hpp"
@@ -42,7 +42,7 @@ std::string claims_of(const check::SystemInfo& system, std::string_view wanted, 
     if (claim.kind == check::ClaimKind::eventually)
       note += (claim.usual ? ", usually within " : ", within ") + to_text(claim.within);
     if (claim.kind == check::ClaimKind::always && claim.usual) note += ", with a time limit";
-    if (claim.patient) note += ", and waits longer for a slow run";
+    if (claim.usual) note += ", and waits longer for a slow run";
     out += entry(system.name + "." + claim.name, note, claim.doc);
   }
   return out.empty() && (wanted != "promise" || system.histories.empty()) ? "" : fmt::format("\n{}\n{}", title, out);

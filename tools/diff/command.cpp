@@ -5,8 +5,8 @@
 #include <array>
 #include <deque>
 
+#include "sim/core/parse_json.hpp"
 #include "sim/core/utf8.hpp"
-#include "sim/scenario/json.hpp"
 #include "sim/scenario/run.hpp"
 #include "sim/scenario/trace_line.hpp"
 #include "sim/shrink/look.hpp"

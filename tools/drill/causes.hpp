@@ -57,9 +57,6 @@ struct Examination {
 /// For a trial that is not of the game day. Harm that no setting can prevent has no cause: requests to a node that was just lost,
 /// or beyond the capacity in a burst.
 std::vector<Cause> causes_of(const Examination& exam, std::size_t workload);
-/// The same if nothing is known of the images. `workload` is one of `app`.
-std::vector<Cause> causes_of(std::string_view trial, const manifests::App& app, const manifests::Workload& workload,
-                             const std::vector<Outcome>& outcomes);
 
 /// Services, probes, budgets, autoscalers and claims that lead nowhere. They are the same in every trial.
 std::vector<Cause> wiring_causes(const Examination& exam);

@@ -31,11 +31,4 @@ struct DrillPlan {
   cli::Ranks* ranks = nullptr;  ///< they share the runs
 };
 
-/// `scenario` has a system of `kubernetes`. Without a workload in it, the result is empty.
-Result<DrillResult> run_drill(const Value& scenario, const DrillPlan& plan);
-/// Only the cells of one trial, for the workloads of the scenario. The findings are in the result of run_drill(), so `app` and
-/// `excused` change nothing.
-Result<TrialResult> run_trial(const Value& scenario, const manifests::App& app, std::string_view trial, const Runner& runner,
-                              const std::vector<bool>& excused);
-
 }  // namespace sim::drill

@@ -90,9 +90,6 @@ struct Variant {
 /// Whether an image of the scenario is a system with claims of its own.
 bool runs_systems(const Value& scenario);
 
-/// None: the trial does not apply. Error: the scenario has a mistake.
-Result<std::vector<Variant>> variants_for(const Value& scenario, std::string_view trial, bool asked_for);
-
 struct RunOrder {
   const Variant* variant = nullptr;
   std::uint64_t seed = 0;
@@ -104,11 +101,6 @@ struct Runner {
   std::function<void(std::size_t done, std::size_t all)> progress;
   cli::Ranks* ranks = nullptr;
   std::uint64_t runs = 0;  ///< the least number of runs of a trial that is given by its name
-
-  /// An outcome for each order. Error: a scenario has a mistake.
-  Result<std::vector<Outcome>> run(const std::vector<RunOrder>& orders) const;
-  /// The variants of the trial take turns, with the seeds from 1 on.
-  Result<std::vector<Outcome>> run(const Value& scenario, std::string_view trial) const;
 };
 
 }  // namespace sim::drill

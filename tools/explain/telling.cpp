@@ -72,8 +72,12 @@ Report without_quoted_log(Report report) {
 
 std::optional<StoredStory> story_in_bundle(std::string_view text) {
   const Result<Bundle> bundle = parse_bundle(text);
-  if (!bundle || !bundle->run) return std::nullopt;
-  const Result<std::string> trace = bundle->run->trace();
+  return bundle ? story_in_bundle(*bundle) : std::nullopt;
+}
+
+std::optional<StoredStory> story_in_bundle(const Bundle& bundle) {
+  if (!bundle.run) return std::nullopt;
+  const Result<std::string> trace = bundle.run->trace();
   const std::optional<Timeline> timeline = trace ? timeline_in(*trace) : std::nullopt;
   if (!timeline || story::first_violated(*timeline) == nullptr) return std::nullopt;
   return StoredStory{.headline = story::first_violated(*timeline)->headline(), .story = story_for_screen(*timeline)};

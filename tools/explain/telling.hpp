@@ -9,6 +9,7 @@
 
 #include "sim/scenario/run.hpp"
 #include "sim/trace/timeline.hpp"
+#include "tools/host/files/bundle.hpp"
 
 namespace sim::cli {
 
@@ -32,6 +33,7 @@ struct StoredStory {
   Timeline::Story story;
 };
 /// Nothing: the bundle holds no events, or no violation.
-std::optional<StoredStory> story_in_bundle(std::string_view bundle);
+std::optional<StoredStory> story_in_bundle(const Bundle& bundle);
+std::optional<StoredStory> story_in_bundle(std::string_view text);
 
 }  // namespace sim::cli

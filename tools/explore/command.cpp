@@ -5,8 +5,8 @@
 
 #include <algorithm>
 
+#include "sim/core/parse_json.hpp"
 #include "sim/scenario/blind_spots.hpp"
-#include "sim/scenario/json.hpp"
 #include "tools/explain/story.hpp"
 #include "tools/explore/searches.hpp"
 #include "tools/host/files/bundle.hpp"

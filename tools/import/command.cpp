@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "sim/core/parse_json.hpp"
 #include "sim/core/tree.hpp"
-#include "sim/scenario/json.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "tools/host/files/scenario_document.hpp"
 #include "tools/host/files/scenario_file.hpp"

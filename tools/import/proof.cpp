@@ -7,8 +7,8 @@
 #include <map>
 #include <set>
 
+#include "sim/core/parse_json.hpp"
 #include "sim/core/tree.hpp"
-#include "sim/scenario/json.hpp"
 #include "sim/scenario/run.hpp"
 #include "sim/spans/recorder.hpp"
 #include "tools/host/os/terminal.hpp"

@@ -44,50 +44,20 @@ Work work_in(const fs::path& folder, const Lab& lab, const Registry& registry) {
   return {lab, folder, judge_in(lab, folder).string(), registry};
 }
 
-Merit merit_of(const Work& work, const Standing& progress) {
-  const Waiting waiting(fmt::format("testing: edition {}", work.lab.edition));
-  Merit out{.fits_folder = work.lab.fits_folder};
-  for (const FullStage& stage : work.lab.required()) {
-    if (try_stage(work, stage, "", false, "", {}).solved) out.add_passed(stage, progress);
+/// The files of an experiment may fit several editions, or mislead, and that must cost no solved stage.
+void record_edition(Here& here, const Registry& registry) {
+  const auto keeps_stages = [&](const Lab& edition) {
+    return std::ranges::all_of(edition.required(), [&](const FullStage& stage) {
+      return !here.progress.has_solved(stage.name) ||
+             try_stage(work_in(here.folder, edition, registry), stage, "", false, "", {}).solved;
+    });
+  };
+  if (here.progress.edition == 0 && here.lab.kind == Kind::experiment && !keeps_stages(here.lab)) {
+    const std::optional<Lab> newest = find_lab(here.progress.lab, "", here.home);
+    const std::vector<Lab> editions = newest ? editions_of(*newest).value_or(std::vector<Lab>()) : std::vector<Lab>();
+    if (const auto other = std::ranges::find_if(editions, keeps_stages); other != editions.end()) here.lab = *other;
   }
-  return out;
-}
-
-/// A build is tried in a copy: an edition's files in the student's folder would pass for those with which it began.
-Merit merit_in(const Lab& edition, const Here& here, const Registry& registry) {
-  if (edition.kind != Kind::build) return merit_of(work_in(here.folder, edition, registry), here.progress);
-  const TemporaryFolder copy;
-  if (copy.path().empty()) return {};
-  const Result<std::string> lacking = gather({.folder = here.folder, .lab = edition}, copy.path());
-  if (!lacking || !lacking->empty()) return {};
-  const Result<fs::path> sources = prepare_sources(edition, copy.path());
-  if (!sources || !build_program(edition, *sources, here.home).empty()) return {};
-  return merit_of(work_in(*sources, edition, registry), here.progress);
-}
-
-/// Makes `here.lab` the best of the editions that the folder fits, and records it. A tie is not recorded: a program that does not
-/// compile, for example, fails in all editions, and says nothing about which one is its own.
-void choose_edition(Here& here, const Registry& registry) {
-  if (here.rivals.empty()) {
-    here.progress.edition = here.lab.edition;
-    return;
-  }
-  Merit best = merit_in(here.lab, here, registry);
-  if (best.kept_stages >= here.progress.solved.size())
-    std::erase_if(here.rivals, [](const Lab& rival) { return !rival.fits_folder; });
-  bool tied = false;
-  for (const Lab& rival : here.rivals) {
-    const Merit merit = merit_in(rival, here, registry);
-    if (merit < best) continue;
-    tied = merit == best;
-    if (tied) continue;
-    best = merit;
-    here.lab = rival;
-  }
-  if (!tied) here.progress.edition = here.lab.edition;
-  if (here.rivals.empty()) return;
-  const std::string_view reason = tied ? "is the newest of those in which it does best" : "is the one in which it does best";
-  complain(fmt::format("this folder may be of several editions of its lab: edition {} {}", here.lab.edition, reason));
+  here.progress.edition = here.lab.edition;
 }
 
 std::string heading(const Lab& lab) {
@@ -133,7 +103,7 @@ check::Caveats with_new_assumptions(check::Caveats caveats, std::set<std::string
 Exit lab_check(const Arguments& arguments, const Registry& registry) {
   auto here = lab_here(arguments);
   if (!here) return Exit::usage;
-  choose_edition(*here, registry);
+  record_edition(*here, registry);
   std::size_t last = here->lab.required().size() - 1;
   if (!arguments.stage.empty()) {
     const auto found = find_stage(*here, arguments.stage);

@@ -37,7 +37,7 @@ struct GradeArguments {
   unsigned jobs = 0;                ///< number of submissions at the same time; 0: one per processor
   std::string key_file{};           ///< has the key; "-": standard input; empty: none
   bool scale_time_limit = false;    ///< `time_limit` is that of `check`, and grows with a key and for programs
-  bool strict = false;              ///< hunts: what an earlier release has accepted is judged as a new answer
+  bool strict = false;              ///< hunts: an answer that was accepted is judged as a new one, even with `edition`
   std::uint64_t edition = 0;        ///< of the lab, for all folders; 0: that with which each began
 };
 

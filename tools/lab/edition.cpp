@@ -112,22 +112,11 @@ Result<std::vector<Lab>> possible_editions(const Lab& newest, std::uint64_t numb
   return std::vector<Lab>{*std::move(named)};
 }
 
-std::vector<Lab> best_fitting(std::vector<Lab> editions, const fs::path& folder, const Standing& progress) {
-  if (editions.size() < 2) return editions;
-  std::vector<std::size_t> contradictions;
-  contradictions.reserve(editions.size());
-  for (const Lab& edition : editions) contradictions.push_back(contradictions_of(edition, editions, folder, progress));
-  const std::size_t fewest = *std::min_element(contradictions.begin(), contradictions.end());
-  for (std::size_t i = 0; i < editions.size(); ++i) editions[i].fits_folder = contradictions[i] == fewest;
-  const auto others =
-      std::stable_partition(editions.begin(), editions.end(), [](const Lab& edition) { return edition.fits_folder; });
-  if (progress.solved.empty()) editions.erase(others, editions.end());
-  return editions;
-}
-
-void Merit::add_passed(const Stage& stage, const Standing& progress) {
-  if (progress.has_solved(stage.name)) ++kept_stages;
-  points += stage.points;
+// If the files do not tell, solved stages without a recorded edition are old work.
+Lab best_fitting(std::vector<Lab> editions, const fs::path& folder, const Standing& progress) {
+  if (editions.size() == 1) return editions.front();
+  if (!progress.solved.empty()) std::ranges::reverse(editions);
+  return std::ranges::min(editions, {}, [&](const Lab& edition) { return contradictions_of(edition, editions, folder, progress); });
 }
 
 }  // namespace sim::cli::lab

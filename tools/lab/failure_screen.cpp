@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
+#include "sim/core/parse_json.hpp"
 #include "sim/core/words.hpp"
-#include "sim/scenario/json.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/screen.hpp"
 #include "tools/host/report/words.hpp"
@@ -111,8 +111,7 @@ std::size_t screen_rows(std::string_view text) {
   return out;
 }
 
-std::string failure_screen(const Here& here, std::size_t number, const Failure& failure, const std::string& kept,
-                           std::size_t /*solved_rows*/) {
+std::string failure_screen(const Here& here, std::size_t number, const Failure& failure, const std::string& kept) {
   const FullStage& stage = here.lab.stages[number];
   const std::string expected = "\n" + labelled("expected", failure.promise);
   const std::string commands = stage.run.empty() ? run_commands(here.lab, failure, kept) : hunt_commands(here.lab, stage);

@@ -14,8 +14,7 @@ namespace sim::cli::lab {
 std::size_t screen_rows(std::string_view text);
 
 /// The text below the line of stage `number`, which counts from 0. What was expected, what happened, the story and the commands
-/// fit the last screen. `kept` is the file of the short run. `solved_rows` has no effect.
-std::string failure_screen(const Here& here, std::size_t number, const Failure& failure, const std::string& kept,
-                           std::size_t solved_rows = 0);
+/// fit the last screen. `kept` is the file of the short run.
+std::string failure_screen(const Here& here, std::size_t number, const Failure& failure, const std::string& kept);
 
 }  // namespace sim::cli::lab

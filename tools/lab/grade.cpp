@@ -21,7 +21,6 @@
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/words.hpp"
 #include "tools/lab/commands.hpp"
-#include "tools/lab/edition.hpp"
 #include "tools/lab/key.hpp"
 #include "tools/lab/marks.hpp"
 #include "tools/lab/program.hpp"
@@ -88,14 +87,6 @@ std::string forget_acceptance(const fs::path& folder) {
   return write_progress(folder, *progress);
 }
 
-Merit merit_of(const Marks& marks, const Standing& progress) {
-  Merit out{.fits_folder = marks.lab->fits_folder};
-  for (const Mark& mark : marks.stages) {
-    if (mark.solved) out.add_passed(*mark.stage, progress);
-  }
-  return out;
-}
-
 Marks not_graded(std::string why) {
   Marks out;
   out.trouble = std::move(why);
@@ -121,29 +112,14 @@ struct Grader {
 
   Marks grade(const std::string& handed_in, const std::string& name) const {
     const double begun = wall_seconds();
-    const auto editions = open_submission(handed_in, labs, {.lab = arguments.lab, .edition = arguments.edition});
-    Marks out = editions ? best_marks(*editions) : not_graded(editions.error().what);
+    const auto submission = open_submission(handed_in, labs, {.lab = arguments.lab, .edition = arguments.edition});
+    Marks out = submission ? marks_of(*submission) : not_graded(submission.error().what);
     out.name = name;
     out.seconds = wall_seconds() - begun;
     return out;
   }
 
  private:
-  Marks best_marks(const std::vector<Submission>& editions) const {
-    const Standing& progress = editions.front().progress;
-    Marks best = marks_of(editions.front());
-    if (!best.lab) return best;
-    const Merit of_first = merit_of(best, progress);
-    for (const Submission& other : std::span(editions).subspan(1)) {
-      Marks marks = marks_of(other);
-      if (!marks.lab) return marks;  // this edition may have been the best
-      if (merit_of(marks, progress) <= merit_of(best, progress)) continue;
-      best = std::move(marks);
-      best.notes.push_back(fmt::format("its points in edition {} would be {}", editions.front().lab.edition, of_first.points));
-    }
-    return best;
-  }
-
   Marks marks_of(const Submission& submission) const {
     const Lab& lab = submission.lab;
     if (std::string why = why_not_graded(lab); !why.empty()) return not_graded(std::move(why));
@@ -190,7 +166,7 @@ struct Grader {
     out.marks.trouble = *lacking;
     const Lab& lab = *out.marks.lab;
     if (lacking->empty()) {
-      if (lab.kind == Kind::hunt && arguments.strict) {
+      if (lab.kind == Kind::hunt && (arguments.strict || arguments.edition == 0)) {
         if (std::string why = forget_acceptance(workshop.path()); !why.empty()) return Error{"", std::move(why)};
       }
       const Result<fs::path> sources = prepare_sources(lab, workshop.path());

@@ -9,8 +9,8 @@
 #include <set>
 #include <sstream>
 
+#include "sim/core/parse_json.hpp"
 #include "sim/core/words.hpp"
-#include "sim/scenario/json.hpp"
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/home.hpp"
 #include "tools/host/os/terminal.hpp"

@@ -61,7 +61,7 @@ std::optional<Lab> find_lab(const std::string& name, const std::string& language
   return std::nullopt;
 }
 
-std::vector<Lab> find_editions(const fs::path& folder, const Standing& progress, const Home& home) {
+std::optional<Lab> find_edition(const fs::path& folder, const Standing& progress, const Home& home) {
   const auto newest = find_newest(progress.lab, home);
   if (!newest) return {};
   const auto editions = possible_editions(*newest, progress.edition);
@@ -73,8 +73,9 @@ std::vector<Lab> find_editions(const fs::path& folder, const Standing& progress,
   for (const Lab& edition : *editions) {
     if (auto own = in_language(edition, progress.language)) out.push_back(*std::move(own));
   }
-  if (out.empty()) complain(in_language(editions->front(), progress.language).error().what);
-  return best_fitting(std::move(out), folder, progress);
+  if (!out.empty()) return best_fitting(std::move(out), folder, progress);
+  complain(in_language(editions->front(), progress.language).error().what);
+  return {};
 }
 
 bool Here::save() const {
@@ -104,16 +105,15 @@ std::optional<Here> lab_here(const Arguments& arguments) {
   auto home = find_home(arguments.labs);
   if (!home) return std::nullopt;
   const fs::path folder = fs::current_path();
-  std::vector<Lab> editions = find_editions(folder, *progress, *home);
-  if (editions.empty()) return std::nullopt;
-  for (Lab& edition : editions) name_own_file(edition);
+  std::optional<Lab> edition = find_edition(folder, *progress, *home);
+  if (!edition) return std::nullopt;
+  name_own_file(*edition);
   return Here{.home = *std::move(home),
-              .lab = editions.front(),
+              .lab = *std::move(edition),
               .progress = *std::move(progress),
               .folder = folder,
               .options = labs_option(arguments),
-              .lock = std::move(lock),
-              .rivals = {editions.begin() + 1, editions.end()}};
+              .lock = std::move(lock)};
 }
 
 std::optional<std::size_t> find_stage(const Here& here, const std::string& wanted) {

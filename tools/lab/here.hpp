@@ -21,9 +21,8 @@ std::vector<std::pair<std::string, Standing>> begun_labs();
 /// The newest edition of the lab of that name or number, in that language. Returns nothing if there is none (reported on stderr).
 std::optional<Lab> find_lab(const std::string& name, const std::string& language, const Home& home);
 
-/// The editions with which that folder can have begun, in its language, the newest first. Empty: there is none (reported on
-/// stderr).
-std::vector<Lab> find_editions(const std::filesystem::path& folder, const Standing& progress, const Home& home);
+/// The edition with which that folder has begun, in its language. Nothing: there is none (reported on stderr).
+std::optional<Lab> find_edition(const std::filesystem::path& folder, const Standing& progress, const Home& home);
 
 /// The lab in the current folder.
 struct Here {
@@ -33,7 +32,6 @@ struct Here {
   std::filesystem::path folder;
   std::string options;               ///< for the commands that are suggested
   std::unique_ptr<FolderLock> lock;  ///< held since before the progress was read
-  std::vector<Lab> rivals;           ///< the other editions with which it may have begun. `check` decides among them
 
   /// False: it cannot be written (reported).
   bool save() const;

@@ -11,8 +11,8 @@
 #include <random>
 
 #include "sim/check/config.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/core/tree.hpp"
-#include "sim/scenario/json.hpp"
 #include "sim/scenario/run.hpp"
 #include "sim/shrink/price.hpp"
 #include "sim/shrink/shrink.hpp"
@@ -195,9 +195,10 @@ std::optional<Failure> failure_of(const Scenario& scenario, std::uint64_t seed, 
   const auto cannot_fail = [](const ClaimReport& it) { return it.status == ClaimStatus::not_judged && !it.message.empty(); };
   const bool left_to_goals = !report.judged() && std::any_of(report.claims.begin(), report.claims.end(), cannot_fail) &&
                              (report.clients.invoked == 0 || report.clients.ok > 0);
+  const bool has_worked = report.judged() && (report.clients.invoked == 0 || report.clients.ok > 0);
   if ((report.gave_up() || !report.judged()) && !left_to_goals)
     return Failure{.promise = "the claims can be judged",
-                   .happened = report.judged() ? "a checker reached its limit" : "no operation of a client succeeded"};
+                   .happened = has_worked ? "a checker reached its limit" : "no operation of a client succeeded"};
   return missed_goal(goals, run, report);
 }
 
@@ -270,10 +271,8 @@ void tell_steps(Failure& failure, const std::vector<std::string>& steps, const Q
   if (!question.excerpts) failure.story = std::move(last);
 }
 
-/// A student's settings are the answer, so they excuse nothing: each usual bound that fits into the quiet time is exact. The others
-/// have the rule under which answers have got their points.
+/// A student's settings are the answer, so they excuse nothing: each usual bound that fits into the quiet time is exact.
 Loaded load_with_exact_bounds(Value document, const Registry& registry) {
-  if (document.map() != nullptr && !tree::has(document, "liveness")) tree::put(document, "liveness", "scaled");
   Loaded loaded = load_scenario(document, registry);
   if (!loaded.scenario || document.find("explore") != nullptr) return loaded;
   const Scenario& scenario = *loaded.scenario;

@@ -6,7 +6,7 @@
 #include <numeric>
 
 #include "sim/check/config.hpp"
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/home.hpp"

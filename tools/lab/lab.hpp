@@ -109,7 +109,6 @@ struct Lab : Facts {
   std::vector<std::string> left_out;  ///< the files of C++ that a student with a language does not get
   std::filesystem::path skeletons{};  ///< has a folder for each language: `folder`, or that of the first lab that it continues
   std::filesystem::path newest{};     ///< in an earlier edition: the folder of the newest one
-  bool fits_folder = true;            ///< false: the student's files are more like those of another edition
 
   bool is_earlier_edition() const { return !newest.empty(); }
   /// The lab's folder among those of the other labs.

@@ -77,7 +77,7 @@ void add_grade(CLI::App& lab, const Shared& common, const Registry& registry, Ac
   add_labs_option(*command, common->labs);
   command->add_option("FOLDER", arguments->submissions, "The folders of the students")->required();
   command->add_option("--lab", arguments->lab, "The lab. Default: the one that a folder was started with")->type_name("NAME");
-  command->add_option("--edition", arguments->edition, "The edition of the lab. Default: the one that a folder was started with")
+  command->add_option("--edition", arguments->edition, "The edition of the lab. Default: the newest, whatever a folder says")
       ->check(CLI::Range(std::uint64_t{1}, kMaxEdition))
       ->type_name("N");
   CLI::Option* key = command->add_option("--key", arguments->key, "A secret word. It adds seeds that the students do not know")
@@ -85,7 +85,7 @@ void add_grade(CLI::App& lab, const Shared& common, const Registry& registry, Ac
   command->add_option("--key-file", arguments->key_file, "Read that word from a file. With -, from standard input")
       ->type_name("FILE")
       ->excludes(key);
-  command->add_flag("--strict", arguments->strict, "Judge each answer to a hunt as a new one, whatever has accepted it before");
+  command->add_flag("--strict", arguments->strict, "With --edition: still judge each answer to a hunt as a new one");
   command->add_flag("--allow-programs", arguments->allow_programs,
                     "Also run solutions in other languages than C++. They have all your rights");
   command->add_option("--json", arguments->json, "Write the results as JSON")->type_name("FILE");

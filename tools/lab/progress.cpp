@@ -11,7 +11,7 @@
 
 #include "sim/check/config.hpp"
 #include "sim/core/digest.hpp"
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "tools/host/os/files.hpp"
 #include "tools/host/os/terminal.hpp"
 #include "tools/host/report/words.hpp"
@@ -102,10 +102,6 @@ Result<Standing> read_progress(const std::filesystem::path& folder) {
 std::string write_progress(const std::filesystem::path& folder, const Standing& progress) {
   std::string text;
   json_into(text, progress);
-  // Older releases refuse members that they do not know.
-  for (const std::string_view unset : {R"(,"language":"")", R"(,"edition":0)", R"(,"given":[])"}) {
-    if (const std::size_t at = text.rfind(unset); at != std::string::npos) text.erase(at, unset.size());
-  }
   return write_file((folder / kProgressFile).string(), text + "\n");
 }
 

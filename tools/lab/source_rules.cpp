@@ -10,8 +10,8 @@
 #include <set>
 #include <sstream>
 
+#include "sim/core/parse_json.hpp"
 #include "sim/core/tree.hpp"
-#include "sim/scenario/json.hpp"
 #include "tools/host/os/files.hpp"
 #include "tools/lab/declarations.hpp"
 #include "tools/lab/rules.hpp"

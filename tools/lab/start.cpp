@@ -77,14 +77,14 @@ std::optional<EarlierWork> find_earlier_work(const Lab& lab, const std::string& 
     complain(fmt::format("--from {}: {}", from, progress.error().what));
     return std::nullopt;
   }
-  const std::vector<Lab> editions = find_editions(folders.front(), *progress, home);
-  if (editions.empty()) return std::nullopt;
-  if (first_part_of(editions.front()) != first_part_of(lab)) {
+  const std::optional<Lab> edition = find_edition(folders.front(), *progress, home);
+  if (!edition) return std::nullopt;
+  if (first_part_of(*edition) != first_part_of(lab)) {
     complain(
         fmt::format("--from {}: this folder has the lab {}, and {} continues {}", from, progress->lab, lab.name(), lab.continues));
     return std::nullopt;
   }
-  return EarlierWork{folders.front(), editions.front()};
+  return EarlierWork{folders.front(), *edition};
 }
 
 /// Writes the files of a lab, with the student's own ones of `earlier` in place of the skeleton. Returns the error, or an empty

@@ -178,38 +178,16 @@ std::vector<std::string> notes_on(const fs::path& folder, const Lab& version, co
 
 // ---- the edition ---------------------------------------------------------------------------------------------------------
 
-/// The editions that the folder fits, each in the student's language. `number` is that of the only possible one, or 0.
-Result<std::vector<Lab>> editions_in(const fs::path& folder, const Lab& newest, std::uint64_t number, const std::string& language,
-                                     const Standing& progress) {
-  const auto editions = possible_editions(newest, number);
-  if (!editions) return editions.error();
-  std::vector<Lab> out;
-  for (const Lab& edition : *editions) {
-    if (auto version = version_in(folder, versions_of(edition), language)) out.push_back(*std::move(version));
-  }
-  if (out.empty()) return version_in(folder, versions_of(editions->front()), language).error();
-  // An edition that lacks the student's language has fallen back on another one, whose file is missing.
-  const auto has_work = [&](const Lab& version) { return has_main_file(folder, version); };
-  if (std::any_of(out.begin(), out.end(), has_work)) std::erase_if(out, std::not_fn(has_work));
-  return best_fitting(std::move(out), folder, progress);
-}
-
-/// A student can write any edition into progress.json, so the teacher must see each that is not the newest, and each guess.
-/// `named` is the one in progress.json, or 0. Empty: there is nothing to say.
-std::string edition_note(const Lab& judging, const Lab& newest, std::uint64_t named, const Assignment& assignment) {
-  if (assignment.edition != 0) {
-    if (named == 0 || named == assignment.edition) return {};
-    return fmt::format("progress.json names edition {}, and edition {} judged it", named, assignment.edition);
-  }
-  if (named == newest.edition || newest.edition == 1) return {};
-  const std::string_view source = named == 0 ? "it names no edition" : "progress.json names an earlier edition";
-  return fmt::format("{}, and edition {} of {} judged it (--edition chooses one)", source, judging.edition, newest.edition);
+/// A student can write any edition into progress.json, so it decides nothing. `named` is that one, or 0. Empty: nothing to say.
+std::string edition_note(const Lab& judging, std::uint64_t named) {
+  if (named == judging.edition || (named == 0 && judging.edition == 1)) return {};
+  const std::string source = named == 0 ? "it names no edition" : fmt::format("progress.json names edition {}", named);
+  return fmt::format("{}, and edition {} judged it (--edition chooses one)", source, judging.edition);
 }
 
 }  // namespace
 
-Result<std::vector<Submission>> open_submission(const fs::path& handed_in, const std::vector<Lab>& labs,
-                                                const Assignment& assignment) {
+Result<Submission> open_submission(const fs::path& handed_in, const std::vector<Lab>& labs, const Assignment& assignment) {
   if (std::error_code none; !fs::is_directory(handed_in, none)) return Error{"", "there is no such folder"};
   const auto lab_named = [&](const std::string& name) {
     return std::find_if(labs.begin(), labs.end(), [&](const Lab& lab) { return lab.name() == name; });
@@ -228,21 +206,17 @@ Result<std::vector<Submission>> open_submission(const fs::path& handed_in, const
     if (progress->lab != name)
       return Error{"", fmt::format("its progress.json has the answers to {}, not to {}", progress->lab, name)};
   }
-  const bool has_own_progress = progress && progress->lab == name;
-  const Standing own = has_own_progress ? *progress : Standing();
-  auto editions =
-      editions_in(*folder, *newest, assignment.edition != 0 ? assignment.edition : own.edition, stated_language(progress), own);
-  if (!editions) return editions.error();
-  // Only a progress.json without an edition shows that a folder is old. Bare files of a new class must not get the easiest one.
-  if (!has_own_progress) editions->resize(1);
-  std::vector<Submission> out;
-  for (const Lab& edition : *editions) {
-    std::vector<std::string> notes = notes_on(*folder, edition, progress);
-    if (std::string note = edition_note(edition, *newest, own.edition, assignment); !note.empty()) notes.push_back(std::move(note));
-    if (*folder != handed_in) notes.push_back("the work is in the folder " + folder->lexically_relative(handed_in).string());
-    out.push_back({.folder = *folder, .lab = edition, .notes = std::move(notes), .progress = own});
+  const Result<Lab> edition = in_edition(*newest, assignment.edition);
+  if (!edition) return edition.error();
+  Result<Lab> version = version_in(*folder, versions_of(*edition), stated_language(progress));
+  if (!version) return version.error();
+  std::vector<std::string> notes = notes_on(*folder, *version, progress);
+  const std::uint64_t named = progress && progress->lab == name ? progress->edition : 0;
+  if (named != 0 || assignment.edition == 0) {
+    if (std::string note = edition_note(*version, named); !note.empty()) notes.push_back(std::move(note));
   }
-  return out;
+  if (*folder != handed_in) notes.push_back("the work is in the folder " + folder->lexically_relative(handed_in).string());
+  return Submission{.folder = *folder, .lab = *std::move(version), .notes = std::move(notes)};
 }
 
 Result<std::string> gather(const Submission& submission, const fs::path& into) {

@@ -16,19 +16,17 @@ struct Submission {
   std::filesystem::path folder;      ///< with the student's files
   Lab lab;                           ///< in one edition, and in the student's language
   std::vector<std::string> notes{};  ///< what was assumed about it
-  Standing progress{};               ///< empty: it has no progress.json of this lab
 };
 
 /// What the teacher says about all submissions.
 struct Assignment {
   std::string lab{};          ///< empty: progress.json tells it
-  std::uint64_t edition = 0;  ///< 0: the folder tells it
+  std::uint64_t edition = 0;  ///< 0: the newest
 };
 
-/// The submission once for each edition with which it can have begun, the newest first. Error: one sentence on why it cannot be
-/// graded.
-Result<std::vector<Submission>> open_submission(const std::filesystem::path& handed_in, const std::vector<Lab>& labs,
-                                                const Assignment& assignment);
+/// Error: one sentence on why it cannot be graded.
+Result<Submission> open_submission(const std::filesystem::path& handed_in, const std::vector<Lab>& labs,
+                                   const Assignment& assignment);
 
 /// Puts the lab's files and the student's into a folder. Returns what is wrong with the student's ones, or an empty text. Error:
 /// a file cannot be read or written, which is not the student's mistake.

@@ -32,8 +32,6 @@ namespace compose {
 
 using Variables = std::map<std::string, std::string>;
 
-/// Of the text of a `.env` file, under those that are set already. It skips what it cannot read, unlike dotenv::parse.
-Variables read_variables(std::string_view text, const Variables& outer = {});
 /// Replaces `$NAME`, `${NAME:-default}` and their kin. Variables without a value count as empty, and are added to `unset`.
 Result<std::string> interpolate(std::string_view text, const Variables& variables, std::set<std::string>& unset);
 
@@ -135,8 +133,6 @@ struct Draft {
 
 /// Reads the settings of a service from its definitions.
 void read_service(Draft& draft);
-/// Lays one more definition over a service, and reads its settings again.
-void apply_definition(Draft& draft, const Field& definition);
 
 // What Compose refuses. The first four hold for each file and each service.
 void check_variables(const Field& root);
@@ -220,8 +216,6 @@ std::string with_commas(const Texts& texts) {
 
 /// One host that runs these services, and a registry.
 Output host_scenario(const Input& input, Value::List services, Findings findings);
-/// The same without a scenario that names the files. Nil if there are errors.
-Value host_scenario(const std::string& name, Value::List services, Findings findings);
 /// "1 service", "2 services".
 std::string counted(std::size_t n, const std::string& noun);
 

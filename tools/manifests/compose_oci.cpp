@@ -1,9 +1,9 @@
 // The JSON files of an OCI or Docker image: index, manifest and config. Of the config, no `Env`, `Cmd` or history text is read.
 #include <algorithm>
 
+#include "sim/core/parse_json.hpp"
 #include "sim/core/sha256.hpp"
 #include "sim/core/tree.hpp"
-#include "sim/scenario/json.hpp"
 #include "tools/manifests/compose.hpp"
 
 namespace sim::manifests {

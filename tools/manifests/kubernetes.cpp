@@ -321,7 +321,7 @@ Output from_kubernetes(Input& input) {
     return object < read->kept.size() ? read->kept[object].place_of(pointer) : "";
   };
   out.redact = redact;
-  for (const char* field : {"objects", "images", "traces", "nodes", "machines", "load", "actions"}) tree::erase(input.given, field);
+  for (const char* field : {"objects", "images", "traces", "nodes", "load", "actions"}) tree::erase(input.given, field);
   return out;
 }
 

@@ -203,14 +203,9 @@ std::set<std::string> own_topologies(const Pool& pool) {
   return out;
 }
 
-/// "nodes", or its former name if the scenario uses that.
-std::string size_field(const Draft& draft) { return tree::has(draft.input.given, "machines") ? "machines" : "nodes"; }
-
 Size wanted_size(Draft& draft) {
   Size out;
-  const std::string field = size_field(draft);
-  if (field != "nodes" && tree::has(draft.input.given, "nodes"))
-    draft.refuse(field, R"(it is the former name of "nodes": give only one)");
+  const std::string field = "nodes";
   const Value& given = tree::at(draft.input.given, field);
   const Value::Map members = given.map() != nullptr || given.is_nil() ? tree::members(given) : Value::Map{{"count", given}};
   for (const auto& [key, value] : members) {
@@ -350,8 +345,8 @@ bool add_given_nodes(Draft& draft) {
 
 void add_machines(Draft& draft, const App& later) {
   if (!draft.has_own("kubelet") && !add_given_nodes(draft)) return add_default_machines(draft, later);
-  if (tree::has(draft.input.given, size_field(draft)))
-    draft.refuse(size_field(draft), "it is for a default cluster, and this one has Nodes or kubelets");
+  if (tree::has(draft.input.given, "nodes"))
+    draft.refuse("nodes", "it is for a default cluster, and this one has Nodes or kubelets");
 }
 
 }  // namespace sim::manifests

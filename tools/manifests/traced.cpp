@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <cctype>
 
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "tools/host/files/named_files.hpp"
 #include "tools/manifests/draft.hpp"
 #include "tools/traces/documents.hpp"

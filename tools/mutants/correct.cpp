@@ -6,7 +6,7 @@
 #include <memory>
 
 #include "sim/core/numerals.hpp"
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/scenario/run.hpp"
 #include "tools/host/files/scenario_file.hpp"
 #include "tools/host/os/exit.hpp"

@@ -1,6 +1,8 @@
 // simulate replay: runs a bundle again. look.cpp has the options that inspect the run.
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "sim/core/tree.hpp"
 #include "sim/explain/recording.hpp"
 #include "sim/scenario/lenient_json.hpp"
@@ -19,6 +21,7 @@
 #include "tools/host/report/partitions.hpp"
 #include "tools/host/report/report.hpp"
 #include "tools/host/report/running.hpp"
+#include "tools/host/report/screen.hpp"
 #include "tools/host/report/services.hpp"
 #include "tools/host/report/together.hpp"
 #include "tools/replay/command.hpp"
@@ -28,13 +31,34 @@ namespace sim::cli {
 
 namespace {
 
+bool fails_again(const Bundle& bundle, const Report& report) {
+  const auto claim = std::ranges::find(report.claims, bundle.claim, &ClaimReport::name);
+  return claim != report.claims.end() && claim->status == ClaimStatus::violated;
+}
+
+std::string claim_today(const Bundle& bundle, const Report& report) {
+  if (bundle.claim.empty()) return "The stored run violated no claim";
+  if (fails_again(bundle, report)) return bundle.claim + " fails today too";
+  if (report.violation() != nullptr) return bundle.claim + " does not fail today, but " + report.violation()->name + " does";
+  return bundle.claim + " does not fail today, with this seed";
+}
+
+/// Empty: the bundle holds no violation.
+std::string stored_story_text(const Bundle& bundle) {
+  const std::optional<StoredStory> stored = story_in_bundle(bundle);
+  if (!stored) return {};
+  return labelled_lines("stored", "violation of " + bundle.claim) + labelled_lines("", stored->headline) +
+         story_rows(stored->story) + "\n";
+}
+
 /// What today's run has in common with the stored one.
 std::string comparison(const OpenedBundle& opened, const Report& report, bool same) {
   const Bundle& bundle = opened.bundle;
   const std::string violated = report.violation() == nullptr ? "" : report.violation()->name;
   const std::string stored = "the bundle's run " + (bundle.claim.empty() ? "violated no claim" : "violated " + bundle.claim);
-  if (!bundle.digest.empty() && !same) return red("not confirmed") + ": this is today's run; " + stored;
-  if (violated != bundle.claim && (bundle.digest.empty() || bundle.events)) return "another result: " + stored;
+  if (!bundle.digest.empty() && !same) return red("not confirmed") + ": today's run is another one. " + claim_today(bundle, report);
+  if (violated != bundle.claim && (bundle.digest.empty() || bundle.events))
+    return "another result: " + stored + (bundle.claim.empty() ? "" : ". " + claim_today(bundle, report));
   if (!bundle.digest.empty() && !opened.changed_files.empty())
     return yellow("other files") + ": the digest is the bundle's, but it covers no log";
   if (!bundle.digest.empty()) return green("confirmed") + ": the digest is the bundle's";
@@ -48,10 +72,11 @@ std::string versions_line(const Bundle& bundle) {
 }
 
 /// The report's JSON with one more member.
-std::string with_replay(std::string report, const OpenedBundle& opened, bool same) {
+std::string with_replay(std::string report, const OpenedBundle& opened, bool same, bool same_claim) {
   const Bundle& bundle = opened.bundle;
   const bool known = !same || !bundle.digest.empty() || bundle.run;
   const Value replay = Value::Map{{"same_run", known ? Value(same) : Value()},
+                                  {"same_claim_fails", bundle.claim.empty() ? Value() : Value(same_claim)},
                                   {"stored_by", Value(bundle.written_by())},
                                   {"run_by", Value(this_version())},
                                   {"changed_files", Value::List(opened.changed_files.begin(), opened.changed_files.end())}};
@@ -136,15 +161,19 @@ Exit replay_bundle(const ReplayOptions& options, const Registry& registry) {
 
   const Bundle& bundle = opened->bundle;
   const bool same = bundle.same_events(run.world());
+  // The reader came for the stored failure, and one story fills a screen.
+  const bool repeats = same && fails_again(bundle, report);
+  const std::string stored_story = options.json || repeats ? "" : stored_story_text(bundle);
+  print(stored_story);
   std::string story;
-  if (!options.json && report.violation() != nullptr) {
+  if (!options.json && report.violation() != nullptr && stored_story.empty()) {
     const Timeline timeline =
         recorder ? (*std::move(recorder)).finish(run, report) : story::record_again(opened->scenario, opened->decisions, report);
     story = story_rows(story_for_screen(timeline));
   }
-  print(options.json      ? with_replay(report_json(opened->scenario, report, wall), *opened, same) + "\n"
+  print(options.json ? with_replay(report_json(opened->scenario, report, wall), *opened, same, fails_again(bundle, report)) + "\n"
         : options.verbose ? report_text(opened->scenario, report, wall) + story
-                          : summary_text(opened->scenario, without_quoted_log(report), wall, story));
+                          : summary_text(opened->scenario, story.empty() ? report : without_quoted_log(report), wall, story));
   if (!options.json) print("replay     " + comparison(*opened, report, same) + "\n" + versions_line(bundle));
   if (!options.json && !opened->changed_files.empty()) print("files      " + first_changes(opened->changed_files) + "\n");
   const bool passes_by_chance = !bundle.first_difference.empty() && !bundle.claim.empty() && report.violation() == nullptr;

@@ -8,7 +8,7 @@
 #include <map>
 #include <memory>
 
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/scenario/run.hpp"
 #include "tools/explain/look_text.hpp"
 #include "tools/host/os/interrupt.hpp"

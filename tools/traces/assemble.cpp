@@ -189,7 +189,7 @@ std::uint64_t silent_with_several_hosts(Recording& recording, const std::set<std
 void state_overruled(const std::vector<RawSpan>& raw, std::vector<std::string>& lines) {
   const auto state = [&](Overruled how, std::string_view what) {
     const auto count = std::count_if(raw.begin(), raw.end(), [&](const RawSpan& one) { return one.overruled == how; });
-    if (count > 0) lines.push_back(fmt::format("{}: {}", what, cli::grouped(static_cast<std::uint64_t>(count))));
+    if (count > 0) lines.push_back(fmt::format("{}: {}", what, sim::grouped(static_cast<std::uint64_t>(count))));
   };
   state(Overruled::to_error, "spans with a status of 5xx, or its like in gRPC, count as errors although they are not marked");
   state(Overruled::to_success, "calls that were answered with 4xx, or its like in gRPC, count as successful");
@@ -211,7 +211,7 @@ void find_sampling(const std::vector<RawSpan>& raw, Forest& forest) {
   }
   if (unknown > 0)
     forest.decisive.push_back("traces whose sampler states no probability, such as a rate limiter, may stand for more requests: " +
-                              cli::grouped(unknown));
+                              sim::grouped(unknown));
   if (shares.empty() || *shares.begin() == 1) return;
   forest.sampled = static_cast<double>(by_trace.size()) / requests;
   if (shares.size() > 1)
@@ -248,7 +248,7 @@ Result<Forest> join_spans(Recording& recording) {
   }
   find_window(out, files);
   const auto note = [&](std::uint64_t count, std::string_view what) {
-    if (count > 0) out.notes.push_back(fmt::format("{}: {}", what, cli::grouped(count)));
+    if (count > 0) out.notes.push_back(fmt::format("{}: {}", what, sim::grouped(count)));
   };
   note(repairs.orphans, "spans whose parent is missing count as requests from outside");
   note(repairs.timeless, "spans without a start begin with their parent");

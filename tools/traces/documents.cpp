@@ -7,7 +7,7 @@
 #include <charconv>
 #include <filesystem>
 
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/scenario/lenient_json.hpp"
 #include "tools/host/files/compressed.hpp"
 #include "tools/traces/protobuf.hpp"

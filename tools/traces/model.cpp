@@ -256,7 +256,7 @@ void Modeller::fit_service(std::size_t place) {
 void Modeller::state_decisive(double sampled) {
   std::vector<std::string>& lines = model_.decisive;
   const auto limits = services_with([](const ServiceTally& tally, const ServiceModel& service) {
-    return service.workers ? fmt::format("{} ({} waited)", *service.workers, cli::grouped(tally.waited)) : "";
+    return service.workers ? fmt::format("{} ({} waited)", *service.workers, sim::grouped(tally.waited)) : "";
   });
   add_listed(lines, "no limit of workers or queues, but these workers where requests queue", limits);
   if (limits.empty())
@@ -293,9 +293,9 @@ void Modeller::state_calls() {
   if (fallbacks_.empty()) lines.emplace_back("a failed call fails its request, since the traces show no fallback");
   add_listed(lines, "a failure changes no other call, which keeps its recorded share; in the traces",
              {reactions_.begin(), reactions_.end()});
-  const auto counted = [&](std::uint64_t ServiceTally::*field) {
+  const auto counted = [&](std::uint64_t ServiceTally::* field) {
     return services_with(
-        [&](const ServiceTally& tally, const ServiceModel&) { return tally.*field > 0 ? cli::grouped(tally.*field) : ""; });
+        [&](const ServiceTally& tally, const ServiceModel&) { return tally.*field > 0 ? sim::grouped(tally.*field) : ""; });
   };
   add_listed(lines, "calls that failed although their server did not are their caller's failures",
              counted(&ServiceTally::lost_calls));

@@ -88,7 +88,7 @@ bool mark_pauses(std::vector<Gap>& gaps, std::vector<std::string>& notes) {
   }
   if (named > 0)
     notes.push_back(fmt::format("gaps without requests, of up to {}s, lie between captures and do not lower the rate: {}",
-                                cli::grouped(static_cast<std::uint64_t>(longest.ns / 1'000'000'000)), cli::grouped(named)));
+                                sim::grouped(static_cast<std::uint64_t>(longest.ns / 1'000'000'000)), sim::grouped(named)));
   return lull.has_value();
 }
 

@@ -7,9 +7,6 @@
 
 namespace viz {
 
-/// Makes fonts for the current context, with only Latin and Greek letters. At `scale` 1, text has 16 pixels.
-Fonts make_fonts(const Door& door, float scale);
-
 /// One context, which is current while this object exists. `ui` must outlive it, and gets its fonts.
 class Canvas {
  public:

@@ -4,8 +4,8 @@
 #include <map>
 #include <set>
 
+#include "sim/core/parse_json.hpp"
 #include "sim/core/tree.hpp"
-#include "sim/scenario/json.hpp"
 
 namespace viz {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 
 namespace viz {
 

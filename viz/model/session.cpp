@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "sim/consistency/question.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/core/utf8.hpp"
 #include "sim/scenario/build.hpp"
-#include "sim/scenario/json.hpp"
 #include "sim/scenario/timeline_recorder.hpp"
 #include "sim/shrink/look.hpp"
 #include "sim/shrink/why.hpp"

@@ -112,7 +112,7 @@ void compare(Ui& ui) {
     const auto events = static_cast<std::uint32_t>(session.branch(0).timeline().events.size());
     const bool equal = last == events && last == session.branch(i).timeline().events.size();
     select(ui, 0, std::min(last + (last < events ? 1 : 0), events));
-    say(ui, equal ? "both runs are the same, event by event" : "the same up to event " + grouped(last) + "; then they part");
+    say(ui, equal ? "both runs are the same, event by event" : "the same up to event " + sim::grouped(last) + "; then they part");
   }
 }
 

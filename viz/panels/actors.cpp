@@ -67,7 +67,7 @@ void draw_actors(Ui& ui) {
   }
   if (view.actors.size() > kMostOffered)
     wrapped(ui.theme->dim,
-            "and " + grouped(view.actors.size() - kMostOffered) + " more: find one with F, and press G at its event");
+            "and " + sim::grouped(view.actors.size() - kMostOffered) + " more: find one with F, and press G at its event");
 }
 
 }  // namespace viz

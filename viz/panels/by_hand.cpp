@@ -36,7 +36,7 @@ class HandRows {
   }
   void finish() const {
     if (shown_ == 0) text(ui_.theme->dim, "none");
-    if (left_out_ > 0) text(ui_.theme->dim, "and " + grouped(left_out_) + " more: use the filter");
+    if (left_out_ > 0) text(ui_.theme->dim, "and " + sim::grouped(left_out_) + " more: use the filter");
   }
 
  private:
@@ -163,7 +163,7 @@ void draw_split(Ui& ui) {
   ImGui::SameLine(0, ui.em(6));
   if (button(ui, "hand/heal", "Heal (H)", "All faults of links end", pending_now(ui).links_disturbed)) act(ui, heal_action());
   ImGui::SameLine(0, ui.em(6));
-  line(ui, ui.theme->dim, groups.size() > 1 ? "into " + grouped(groups.size()) + " groups" : "Change a node's group first.");
+  line(ui, ui.theme->dim, groups.size() > 1 ? "into " + sim::grouped(groups.size()) + " groups" : "Change a node's group first.");
 }
 
 void draw_fire(Ui& ui, const PendingRow& timer) {
@@ -185,7 +185,7 @@ void draw_process(Ui& ui, const PendingProcess& process) {
   ImGui::SameLine(ui.em(kRowMark + 99));
   if (has_own_host(ui, process)) {
     const std::size_t group = ui.hand.groups[name];
-    if (chip(ui, ("hand/group/" + name).c_str(), "group " + grouped(group + 1), true, ui.theme->hues[group % kHues]))
+    if (chip(ui, ("hand/group/" + name).c_str(), "group " + sim::grouped(group + 1), true, ui.theme->hues[group % kHues]))
       move_to_next_group(ui.hand.groups, name);
     ImGui::SameLine(0, ui.em(6));
   }

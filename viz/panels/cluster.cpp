@@ -65,12 +65,12 @@ class Picture {
   }
 
   void draw_caption() const {
-    std::string words = grouped(flights_) + (flights_ == 1 ? " message is" : " messages are") + " in flight.";
+    std::string words = sim::grouped(flights_) + (flights_ == 1 ? " message is" : " messages are") + " in flight.";
     if (!branch_.moment(event_).timers.empty()) words += " A ring is the time left of a node's next timer.";
     if (cut_) words += " A route with a gap or a cross is cut by a partition.";
     if (!branch_.live()) words += " A trace does not say which routes are cut.";
     if (!branch_.live() && timeline_.role_details.empty()) words += " Nor does this one say who waits for whom.";
-    if (left_out_ > 0) words += " " + grouped(left_out_) + " more lanes have no room here: fold or hide some.";
+    if (left_out_ > 0) words += " " + sim::grouped(left_out_) + " more lanes have no room here: fold or hide some.";
     wrapped(ui_.theme->dim, words);
   }
 
@@ -243,7 +243,7 @@ class Picture {
     const auto tally = std::ranges::find(tallies, sim::NodeId{vertex.node}, &Sketch::Tally::node);
     if (tally == tallies.end() || vertex.lane->system) return {};
     ImFont* font = ui_.fonts.small;
-    const std::string count = grouped(tally->from.size()) + (tally->needed == 0 ? "" : "/" + grouped(tally->needed));
+    const std::string count = sim::grouped(tally->from.size()) + (tally->needed == 0 ? "" : "/" + sim::grouped(tally->needed));
     const ImVec2 half(text_width(font, count) / 2, size_of(font) / 2);
     if (half.x <= radius_) {
       // A follower with pre-votes and a candidate have different colours, so the digits get a ground of their own.
@@ -362,7 +362,7 @@ void list_waits(Ui& ui, const Moment& moment) {
     if (const std::size_t comma = doing.find(','); comma != std::string::npos) words += ":" + doing.substr(comma + 1);
     wrapped(waits[i].in_cycle ? ui.theme->bad : ui.theme->dim, words);
   }
-  if (waits.size() > kMaxListed) text(ui.theme->dim, "and " + grouped(waits.size() - kMaxListed) + " more");
+  if (waits.size() > kMaxListed) text(ui.theme->dim, "and " + sim::grouped(waits.size() - kMaxListed) + " more");
 }
 
 }  // namespace
@@ -379,7 +379,7 @@ void draw_cluster(Ui& ui) {
   if (branch == nullptr) return;
   const sim::Timeline& timeline = branch->timeline();
   const std::uint32_t event = ui.focus.event() != 0 ? ui.focus.event() : timeline.last_until(cursor_time(ui));
-  text(ui.theme->text, "At " + clock_text(cursor_time(ui)) + ", after event " + grouped(event));
+  text(ui.theme->text, "At " + clock_text(cursor_time(ui)) + ", after event " + sim::grouped(event));
   if (const sim::Timeline::Claim* claim = timeline.violation(); claim != nullptr && claim->event <= event)
     line(ui, ui.theme->bad, claim->name + " is violated");
   const Moment& moment = branch->moment(event);

@@ -21,7 +21,7 @@ constexpr std::size_t kLinks = 6;  // number of listed events; of the others, on
 /// An event as a line that can be clicked: its number, then its description.
 void event_link(Ui& ui, const sim::Timeline& timeline, std::uint32_t number, const char* where) {
   const std::string name = std::string(where) + "/" + std::to_string(number);
-  if (link(ui, name.c_str(), grouped(number) + "  " + timeline.describe(number))) {
+  if (link(ui, name.c_str(), sim::grouped(number) + "  " + timeline.describe(number))) {
     ui.trail.clear();
     select(ui, ui.active, number);
   }
@@ -44,7 +44,7 @@ void draw_basics(Ui& ui, const sim::Timeline& timeline) {
     if (decisive.event == number) wrapped(ui.theme->bad, "Decisive: the risk of the failure is " + decisive.text() + ".");
   }
   ImGui::Dummy(ImVec2(0, ui.em(2)));
-  field(ui, "event", grouped(number) + " of " + grouped(timeline.events.size()));
+  field(ui, "event", sim::grouped(number) + " of " + sim::grouped(timeline.events.size()));
   field(ui, "time", sim::to_text(event.at));
   if (event.node != kNone) {
     field_name(ui, "node");
@@ -125,14 +125,14 @@ void draw_causes(Ui& ui, const sim::Timeline& timeline) {
     event_link(ui, timeline, cause, "cause");
   }
   if (const Past* past = ui.focus.whole_past())
-    wrapped(ui.theme->text, grouped(past->count) + (past->count == 1 ? " event" : " events") + " happened before it.");
+    wrapped(ui.theme->text, sim::grouped(past->count) + (past->count == 1 ? " event" : " events") + " happened before it.");
   const auto effects = timeline.effects_of(number);
   heading(ui, "Led to");
   if (effects.empty()) text(ui.theme->dim, "nothing that happened later");
   for (std::size_t i = 0; i < std::min(effects.size(), kLinks); ++i) event_link(ui, timeline, effects[i], "effect");
-  if (effects.size() > kLinks) text(ui.theme->dim, "and " + grouped(effects.size() - kLinks) + " more");
+  if (effects.size() > kLinks) text(ui.theme->dim, "and " + sim::grouped(effects.size() - kLinks) + " more");
   if (ui.focus.whole_past() != nullptr || (ui.focus.past().empty() && ui.focus.future().empty())) return;
-  const auto counted = [&](std::size_t n, bool more) { return grouped(n) + (more ? "+" : ""); };
+  const auto counted = [&](std::size_t n, bool more) { return sim::grouped(n) + (more ? "+" : ""); };
   const std::string words = counted(ui.focus.past().size(), ui.focus.more_past()) + " before, " +
                             counted(ui.focus.future().size(), ui.focus.more_future()) + " after, within " +
                             std::to_string(ui.focus.hops()) + " hops";

@@ -107,14 +107,14 @@ void go_to(Ui& ui, const Find& one) {
 void draw_results(Ui& ui, const sim::Timeline& timeline) {
   Found& found = ui.found;
   if (ImGui::GetTime() >= found.wait_until) search(ui, timeline);
-  std::string title = grouped(found.total) + (found.total == 1 ? " event" : " events");
-  if (found.total > found.all.size()) title += ", the first " + grouped(found.all.size()) + " listed";
+  std::string title = sim::grouped(found.total) + (found.total == 1 ? " event" : " events");
+  if (found.total > found.all.size()) title += ", the first " + sim::grouped(found.all.size()) + " listed";
   if (ui.views[ui.active].reader.reading()) title += "; reading the fields";
   heading(ui, title.c_str());
   const Contents* contents = ui.filter.contents.get();
   if (!ui.filter.text.empty() && contents != nullptr && contents->event_fields.size() < timeline.events.size())
-    wrapped(ui.theme->unsure, "Fields are searched only up to event " + grouped(contents->event_fields.size()) + ": they fill " +
-                                  grouped(Contents::kMaxFieldBytes >> 20U) + " MiB.");
+    wrapped(ui.theme->unsure, "Fields are searched only up to event " + sim::grouped(contents->event_fields.size()) +
+                                  ": they fill " + sim::grouped(Contents::kMaxFieldBytes >> 20U) + " MiB.");
   if (!ui.filter.text.empty() && ui.views[ui.active].lacks_payloads)
     wrapped(ui.theme->unsure, "This stored run has only a part of each packet. --today runs it again, with all of them.");
   const float height = std::max(ImGui::GetContentRegionAvail().y, ui.em(160));
@@ -145,7 +145,7 @@ void draw_bookmarks(Ui& ui) {
     const Bookmark bookmark = ui.bookmarks[i];
     const sim::Timeline& timeline = ui.session->branch(bookmark.branch).timeline();
     std::string words = bookmark.branch == 0 ? std::string() : "fork " + std::to_string(bookmark.branch) + ", ";
-    words += grouped(bookmark.event) + "  " + timeline.describe(bookmark.event);
+    words += sim::grouped(bookmark.event) + "  " + timeline.describe(bookmark.event);
     if (link(ui, ("bookmark/" + std::to_string(i)).c_str(), words)) {
       ui.trail.clear();
       select(ui, bookmark.branch, bookmark.event);

@@ -110,7 +110,7 @@ void draw_subjects(Ui& ui) {
   const std::vector<Subject>& subjects = ui.filter.contents->subjects;
   if (button(ui, "follow/next", "Next (G)")) follow_next_subject(ui);
   ImGui::SameLine();
-  if (button(ui, "follow/choose", ("Choose from " + grouped(subjects.size())).c_str())) ImGui::OpenPopup("follow/list");
+  if (button(ui, "follow/choose", ("Choose from " + sim::grouped(subjects.size())).c_str())) ImGui::OpenPopup("follow/list");
   ImGui::SameLine();
   if (button(ui, "follow/stop", "Show all")) stop_following(ui);
   draw_subject_list(ui, subjects);

@@ -115,7 +115,7 @@ void draw_judged(Ui& ui, const JudgedHistory& judged) {
   const ImU32 colour = invalid ? ui.theme->bad : valid ? ui.theme->good : ui.theme->unsure;
   badge(ui, ("history/" + judged.claim).c_str(), invalid ? "violated" : valid ? "holds" : "undecided", colour);
   ImGui::SameLine();
-  text(ui.theme->dim, grouped(judged.history.operations.size()) + " operations");
+  text(ui.theme->dim, sim::grouped(judged.history.operations.size()) + " operations");
   if (!judgement.explanation.empty()) wrapped(ui.theme->text, sentence(*ui.timeline(), judgement.explanation));
   for (const sim::check::Finding& finding : judgement.findings) {
     if (finding.explanation != judgement.explanation) wrapped(ui.theme->dim, finding.name + ": " + finding.explanation);

@@ -59,8 +59,8 @@ void on_message(Lines& lines, const sim::Timeline& timeline, const sim::Timeline
 void on_event(Lines& lines, const sim::Timeline& timeline, std::uint32_t number) {
   const sim::Timeline::Event& event = timeline.event(number);
   lines.title(timeline.describe(number));
-  lines.pale("event " + grouped(number) + " at " + clock_text(event.at));
-  if (event.cause != 0) lines.pale("caused by event " + grouped(event.cause) + ": " + timeline.describe(event.cause));
+  lines.pale("event " + sim::grouped(number) + " at " + clock_text(event.at));
+  if (event.cause != 0) lines.pale("caused by event " + sim::grouped(event.cause) + ": " + timeline.describe(event.cause));
   if (event.kind == sim::RecordKind::deliver) lines.bad(sentence(timeline, timeline.explain(timeline.messages[event.message])));
 }
 
@@ -76,14 +76,14 @@ void on_operation(Lines& lines, const sim::Timeline::Operation& operation) {
 
 void on_bundle(Lines& lines, const sim::Timeline& timeline, const BundleLine& bundle) {
   const std::string& type = timeline.text(bundle.type);
-  lines.title(grouped(bundle.count) + (type.empty() ? std::string(" messages") : " messages, most of them " + type));
-  if (bundle.disturbed > 0) lines.bad(grouped(bundle.disturbed) + (bundle.lost ? " lost" : " doubled, held or late"));
+  lines.title(sim::grouped(bundle.count) + (type.empty() ? std::string(" messages") : " messages, most of them " + type));
+  if (bundle.disturbed > 0) lines.bad(sim::grouped(bundle.disturbed) + (bundle.lost ? " lost" : " doubled, held or late"));
   lines.pale("Click, or turn the wheel, to zoom in.");
 }
 
 void on_rate(Lines& lines, const RateColumn& rate) {
-  lines.title(grouped(rate.count) + (rate.count == 1 ? " event" : " events"));
-  if (rate.lost > 0) lines.bad(grouped(rate.lost) + " messages to this node were lost");
+  lines.title(sim::grouped(rate.count) + (rate.count == 1 ? " event" : " events"));
+  if (rate.lost > 0) lines.bad(sim::grouped(rate.lost) + " messages to this node were lost");
   lines.pale("Click, or turn the wheel, to zoom in.");
 }
 
@@ -110,7 +110,7 @@ void on_flag(Lines& lines, const sim::Timeline& timeline, const Flag& flag) {
     case Flag::Kind::decisive:
       lines.title("decisive: " + timeline.decisive[flag.index].text());
       lines.plain(timeline.describe(flag.event));
-      lines.pale("event " + grouped(flag.event) + " at " + clock_text(timeline.event(flag.event).at));
+      lines.pale("event " + sim::grouped(flag.event) + " at " + clock_text(timeline.event(flag.event).at));
       return;
   }
 }
@@ -128,7 +128,7 @@ void draw_hover(const Ui& ui, const View& view, const sim::Timeline& timeline, c
       lines.pale(span_text(timeline.faults[hit.index].begin, timeline.faults[hit.index].end));
       return;
     case Hit::Kind::folded:
-      lines.title(grouped(hit.count) + " too close together to be told apart");
+      lines.title(sim::grouped(hit.count) + " too close together to be told apart");
       lines.pale("Click, or turn the wheel, to zoom in.");
       return;
     case Hit::Kind::flag: return on_flag(lines, timeline, view.scene.flags[hit.index]);

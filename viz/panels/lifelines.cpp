@@ -50,7 +50,7 @@ void draw_key(const Ui& ui, std::size_t count, ImVec2 from, float right) {
   Pen pen;
   ImFont* font = ui.fonts.small;
   draw_text(pen.list(), font, ImVec2(from.x + ui.em(12), from.y + ui.em(3)), ui.theme->text,
-            grouped(count) + (count == 1 ? " lifeline" : " lifelines"), ui.em(kGutter - 12));
+            sim::grouped(count) + (count == 1 ? " lifeline" : " lifelines"), ui.em(kGutter - 12));
   float x = from.x + ui.em(kGutter);
   const auto entry = [&](ImU32 colour, const std::string& words) {
     if (x + ui.em(50) > right) return;

@@ -14,8 +14,8 @@ constexpr float kCell = 30;
 constexpr float kGridRow = 21;
 
 std::string entries_text(const LogGrid::Entries& entries) {
-  if (entries.first == entries.last) return "entry " + grouped(entries.first);
-  return "entries " + grouped(entries.first) + " to " + grouped(entries.last);
+  if (entries.first == entries.last) return "entry " + sim::grouped(entries.first);
+  return "entries " + sim::grouped(entries.first) + " to " + sim::grouped(entries.last);
 }
 
 void draw_centred(const Ui& ui, ImVec2 from, ImVec2 to, ImU32 colour, const std::string& words) {
@@ -69,7 +69,7 @@ void draw_holdings(Ui& ui, const std::vector<Sketch::Holding>& holdings) {
     ImGui::SameLine(ImGui::GetCursorStartPos().x + ui.em(kNames));
     line(ui, held.empty() ? ui.theme->dim : ui.theme->text, held.empty() ? "nothing" : held.substr(0, kMaxBytes));
   }
-  if (holdings.size() > kMaxRows) text(ui.theme->dim, "and " + grouped(holdings.size() - kMaxRows) + " more");
+  if (holdings.size() > kMaxRows) text(ui.theme->dim, "and " + sim::grouped(holdings.size() - kMaxRows) + " more");
 }
 
 }  // namespace

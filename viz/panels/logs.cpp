@@ -38,7 +38,7 @@ void draw_leaders(Ui& ui, const LaneGroup& group) {
       return;
     }
   }
-  if (listed < group.leaders.size()) text(ui.theme->dim, "and " + grouped(group.leaders.size() - listed) + " more changes");
+  if (listed < group.leaders.size()) text(ui.theme->dim, "and " + sim::grouped(group.leaders.size() - listed) + " more changes");
 }
 
 }  // namespace

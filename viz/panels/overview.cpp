@@ -18,7 +18,7 @@ void draw_reasons(Ui& ui, const sim::Timeline& timeline) {
   if (looking) wrapped(ui.theme->dim, "They are looked for: the run goes on from many of its moments with other random choices.");
   for (const sim::Timeline::Decisive& decisive : timeline.decisive) {
     const std::string name = "overview/decisive/" + std::to_string(decisive.event);
-    if (link(ui, name.c_str(), grouped(decisive.event) + "  " + timeline.describe(decisive.event))) {
+    if (link(ui, name.c_str(), sim::grouped(decisive.event) + "  " + timeline.describe(decisive.event))) {
       ui.trail.clear();
       select(ui, ui.active, decisive.event);
     }
@@ -86,12 +86,12 @@ void draw_overview(Ui& ui) {
   for (const sim::Intervention& it : branch.wish().decisions.interventions) {
     const auto after = static_cast<std::uint64_t>(it.after);
     if (after > timeline.events.size())
-      wrapped(ui.theme->bad, "The run ended before its intervention after event " + grouped(after) + ".");
+      wrapped(ui.theme->bad, "The run ended before its intervention after event " + sim::grouped(after) + ".");
   }
   if (branch.live()) wrapped(ui.theme->text, branch.wish().scenario->description);
   ImGui::Dummy(ImVec2(0, ui.em(2)));
-  std::string size = grouped(timeline.events.size()) + " events and " + grouped(timeline.messages.size()) + " messages";
-  if (!timeline.operations.empty()) size += ", " + grouped(timeline.operations.size()) + " operations of clients";
+  std::string size = sim::grouped(timeline.events.size()) + " events and " + sim::grouped(timeline.messages.size()) + " messages";
+  if (!timeline.operations.empty()) size += ", " + sim::grouped(timeline.operations.size()) + " operations of clients";
   wrapped(ui.theme->dim, sim::to_text(timeline.end) + " of virtual time: " + size + ".");
   draw_subjects(ui);
   if (!ui.log.empty()) draw_logs(ui);

@@ -124,7 +124,7 @@ void draw_picker(Ui& ui) {
   text(ui.theme->text, "Choose a scenario");
   ImGui::PopFont();
   ImGui::SameLine(0, ui.em(12));
-  text(ui.theme->dim, grouped(ui.door->offers.size()) + " in all; type to filter, up and down choose, Enter runs, " +
+  text(ui.theme->dim, sim::grouped(ui.door->offers.size()) + " in all; type to filter, up and down choose, Enter runs, " +
                           (ui.session != nullptr ? "Esc goes back" : "Esc quits"));
   ImGui::Dummy(ImVec2(0, ui.em(2)));
   const std::vector<std::size_t> all = listed(ui);

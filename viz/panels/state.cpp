@@ -98,7 +98,7 @@ void draw_state(Ui& ui) {
   const Inspection* seen = inspected(ui, node);
   if (seen == nullptr) return;
   const sim::Time now = timeline->event(ui.focus.event()).at;
-  heading(ui, (timeline->nodes[node].name + " after event " + grouped(ui.focus.event())).c_str());
+  heading(ui, (timeline->nodes[node].name + " after event " + sim::grouped(ui.focus.event())).c_str());
   if (!seen->role.empty()) field(ui, "role", seen->role);
   const sim::Value* status = seen->state.find("status");
   if (status != nullptr && status->text() != nullptr) field(ui, "status", *status->text());
@@ -109,7 +109,7 @@ void draw_state(Ui& ui) {
     text(ui.theme->text, seen->changes.empty() ? "this event, which changed nothing" : "this event");
     if (!seen->changes.empty()) heading(ui, "What it changed");
     draw_changes(ui, *seen);
-  } else if (link(ui, "state/last", grouped(seen->last) + "  " + timeline->describe(seen->last))) {
+  } else if (link(ui, "state/last", sim::grouped(seen->last) + "  " + timeline->describe(seen->last))) {
     ui.trail.clear();
     select(ui, ui.active, seen->last);
     return;

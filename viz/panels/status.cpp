@@ -21,9 +21,9 @@ const char* detail_text(Detail detail) {
 
 std::string where(const Ui& ui, const sim::Timeline& timeline) {
   std::string out;
-  const std::string all = grouped(timeline.events.size()) + " events";
+  const std::string all = sim::grouped(timeline.events.size()) + " events";
   if (ui.focus.event() != 0) {
-    out = "event " + grouped(ui.focus.event()) + " of " + all + dot(ui) + clock_text(timeline.event(ui.focus.event()).at);
+    out = "event " + sim::grouped(ui.focus.event()) + " of " + all + dot(ui) + clock_text(timeline.event(ui.focus.event()).at);
   } else {
     out = all + dot(ui) + clock_text(timeline.end);
   }

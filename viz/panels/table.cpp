@@ -66,7 +66,7 @@ struct Columns {
   Columns(const Ui& ui, const sim::Timeline& timeline) {
     float widest_name = 0;
     for (const sim::Timeline::Node& one : timeline.nodes) widest_name = std::max(widest_name, text_width(ui.fonts.text, one.name));
-    time = text_width(ui.fonts.text, grouped(timeline.events.size())) + ui.em(12);
+    time = text_width(ui.fonts.text, sim::grouped(timeline.events.size())) + ui.em(12);
     node = time + clock_width(timeline.end) + ui.em(12);
     text = node + std::min(widest_name, ui.em(200)) + ui.em(12);
   }
@@ -88,7 +88,7 @@ void draw_place(Ui& ui, const Columns& columns, const std::string& id, const Lin
   ui.mark(id);
   copyable_row(ui, row);
   ImGui::SameLine(0, 0);
-  text(ui.theme->dim, grouped(event));
+  text(ui.theme->dim, sim::grouped(event));
   ImGui::SameLine(columns.time);
   text(ui.theme->dim, clock_text(row.at));
   ImGui::SameLine(columns.node);

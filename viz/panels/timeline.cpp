@@ -226,12 +226,12 @@ void draw_header(Ui& ui, const Block& block, bool& closed) {
   const float y = block.from.y + (height - size_of(ui.fonts.text)) / 2;
   const std::string& actor = ui.views[block.branch].actor;
   const std::string title =
-      !actor.empty()
-          ? "Actor " + actor
-          : (block.branch == 0 || branch.compared ? std::string() : "Fork " + std::to_string(block.branch) + ": ") +
-                branch.title() +
-                (block.branch > 0 && branch.compared && branch.forked_at > 0 ? ", the same up to event " + grouped(branch.forked_at)
-                                                                             : std::string());
+      !actor.empty() ? "Actor " + actor
+                     : (block.branch == 0 || branch.compared ? std::string() : "Fork " + std::to_string(block.branch) + ": ") +
+                           branch.title() +
+                           (block.branch > 0 && branch.compared && branch.forked_at > 0
+                                ? ", the same up to event " + sim::grouped(branch.forked_at)
+                                : std::string());
   draw_text(list, ui.fonts.bold, ImVec2(block.from.x + ui.em(12), y), ui.theme->text, title, to.x - block.from.x - ui.em(260));
   std::string verdict = "running, " + std::to_string(static_cast<int>(branch.progress() * 100)) + "%";
   ImU32 colour = ui.theme->dim;

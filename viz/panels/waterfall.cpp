@@ -109,7 +109,7 @@ void draw_request(Ui& ui) {
     if (draw_span(ui, request->rows[i], "span/" + std::to_string(i))) chosen = request->rows[i].event;
   }
   ImGui::PopStyleVar();
-  if (request->rows.size() > rows) text(ui.theme->dim, "and " + grouped(request->rows.size() - rows) + " more spans");
+  if (request->rows.size() > rows) text(ui.theme->dim, "and " + sim::grouped(request->rows.size() - rows) + " more spans");
   if (chosen == 0) return;
   ui.trail.clear();
   select(ui, ui.active, chosen);

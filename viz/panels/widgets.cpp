@@ -212,8 +212,6 @@ std::string sentence(const sim::Timeline& timeline, std::string words) {
   return words;
 }
 
-std::string grouped(std::uint64_t n) { return sim::grouped(n); }
-
 std::string clock_text(sim::Time at) {
   constexpr std::int64_t micro = 1000;
   if (at.ns > 0 && at.ns < micro) return std::to_string(at.ns) + "ns";

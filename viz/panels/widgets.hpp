@@ -4,6 +4,7 @@
 #include <string>
 #include <string_view>
 
+#include "sim/core/numerals.hpp"
 #include "viz/panels/ui.hpp"
 
 namespace viz {
@@ -60,8 +61,6 @@ bool input(Ui& ui, const char* name, std::string& text, const char* hint, float 
 bool input_lines(Ui& ui, const char* name, std::string& text, ImVec2 size);
 /// Adds a full stop, and a capital letter at the beginning unless the name of a node comes first.
 std::string sentence(const sim::Timeline& timeline, std::string words);
-/// "1,204,333".
-std::string grouped(std::uint64_t n);
 /// An instant with a suitable number of digits: "12.3456s".
 std::string clock_text(sim::Time at);
 /// The width of a column of such instants, up to `end`.

@@ -16,7 +16,8 @@ using Receipt = ms::Message;
 using Impatient = ms::Wake;
 
 struct Teller {
-  ms::Program program{{.bin = sim::cli::first_allowed_program(), .talks_to = {"bank"}, .own_files = true}, {"customer"}};
+  ms::Program program{
+      ms::forgiving({.bin = sim::cli::first_allowed_program(), .talks_to = {"bank"}, .own_files = true}), {"customer"}};
   SIM_DESCRIBE(Teller, program)
 
   void start(sim::Ctx& ctx) { confirm_later(ctx, program.start(ctx)); }
@@ -46,7 +47,8 @@ struct Bank {
   };
   std::uint64_t balance = 0;
   std::uint64_t shown = 0;
-  ms::Program program{{.bin = sim::cli::first_allowed_program(), .talks_to = {"customers"}, .own_files = true}, {"board"}};
+  ms::Program program{
+      ms::forgiving({.bin = sim::cli::first_allowed_program(), .talks_to = {"customers"}, .own_files = true}), {"board"}};
   SIM_DESCRIBE(Bank, balance, shown, program)
   using Inbox = sim::Accepts<ms::Message, ms::Wake>;
 

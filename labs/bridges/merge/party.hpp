@@ -10,8 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/scenario/json.hpp"
-#include "tools/host/os/exit.hpp"
+#include "sim/core/parse_json.hpp"
 #include "tools/host/os/programs.hpp"
 #include "tools/programs/maelstrom/json_text.hpp"
 #include "tools/programs/maelstrom/program.hpp"
@@ -83,7 +82,7 @@ class Shared {
     for (const std::int64_t due = now_ + 10'000'000'000; now_ < due;) {
       const sim::guest::Step step = journal_.step({now_, now_}, std::exchange(input, {}));
       if (!step.log.empty()) log_ = quotation_of(step.log);
-      if (step.has_diverged()) std::exit(static_cast<int>(sim::cli::Exit::nondeterministic));  // its context has said why
+      if (step.has_diverged()) std::exit(4);  // the command's code for that; its context has said why
       if (!step.end.empty()) fail(step.end);
       for (const std::string& line : step.out) {
         const auto text = ms::json::compact(line);

@@ -20,7 +20,8 @@ struct Rumour {
 
 struct Villager {
   std::set<std::string> board;
-  ms::Program program{{.bin = sim::cli::first_allowed_program(), .topology = ms::Topology::grid, .own_files = true}, {"board"}};
+  ms::Program program{
+      ms::forgiving({.bin = sim::cli::first_allowed_program(), .topology = ms::Topology::grid, .own_files = true}), {"board"}};
   SIM_DESCRIBE(Villager, board, program)
   using Inbox = sim::Accepts<Rumour, ms::Message, ms::Wake>;
 

@@ -36,7 +36,6 @@ void Node::receive_append(sim::Ctx& ctx, sim::NodeId from, const AppendEntries& 
   }
   const std::uint64_t match = merge(ctx, append);
   repaired(ctx, match);
-  if (match >= append.commit_index) early.refused = 0;
   if (append.commit_index > commit_index) {
     commit_index = std::max(commit_index, std::min(append.commit_index, match));
     apply(ctx);
@@ -47,24 +46,24 @@ void Node::receive_append(sim::Ctx& ctx, sim::NodeId from, const AppendEntries& 
   ctx.send(from, reply);
 }
 
-// Each refusal makes the leader send its window again. If messages overtake each other, most of that is refused too, and so they
-// multiply. etcd leaves the order to TCP. Here, a follower that has refused many does what TCP does: it keeps what comes early. It
-// still refuses one in each heartbeat interval, since the gap may be a loss. True: this one gets no refusal.
+// A refusal makes the leader send its window again, from the gap on. A second one about that gap tells it nothing new, and if
+// messages overtake each other, such repetitions multiply. etcd leaves the order to TCP, so here the follower does what TCP does:
+// while the gap that it has reported is open, it keeps what comes early. After a heartbeat interval it reports the gap again, since
+// its refusal may have been lost. True: this one gets no refusal.
 bool Node::keep_early(sim::Ctx& ctx, const AppendEntries& append) {
-  constexpr std::uint64_t kLongGap = 8;  // entries
-  constexpr std::uint32_t kManyRefusals = 512;
   const std::uint64_t last = log(ctx).last();
   if (append.entries.empty() || append.prev_index <= last) return false;
-  BUG(early_appends_refused) return false;
-  if (early.refused < kManyRefusals) {
-    if (append.prev_index >= last + kLongGap) ++early.refused;
+  if (early.term != term) early = {.term = term};
+  bool is_reported = last < early.refused_index && ctx.steady_now() < early.refused_at + config.heartbeat_interval;
+  BUG(early_appends_refused) is_reported = false;
+  if (!is_reported) {
+    early.refused_index = append.prev_index;
+    early.refused_at = ctx.steady_now();
     return false;
   }
   early.kept.insert_or_assign(append.prev_index, append);
   if (early.kept.size() > config.max_in_flight) early.kept.erase(std::prev(early.kept.end()));
-  if (ctx.steady_now() < early.silent_until) return true;
-  early.silent_until = ctx.steady_now() + config.heartbeat_interval;
-  return false;
+  return true;
 }
 
 // The hint skips all entries of a later term than the leader's entry there: none of them can agree.

@@ -91,10 +91,11 @@ struct Progress {
 
 /// What a follower remembers of messages that have overtaken those before them.
 struct EarlyAppends {
-  std::uint32_t refused = 0;                      ///< since it last had all committed entries
+  std::uint64_t term = 0;                         ///< of their leader
   std::map<std::uint64_t, AppendEntries> kept{};  ///< by prev_index
-  sim::Time silent_until{};                       ///< it refuses none of them before this time, by its own clock
-  SIM_DESCRIBE(EarlyAppends, refused, kept, silent_until)
+  std::uint64_t refused_index = 0;                ///< prev_index of the last one that it has refused
+  sim::Time refused_at{};                         ///< by its own clock
+  SIM_DESCRIBE(EarlyAppends, term, kept, refused_index, refused_at)
 };
 
 /// A read that waits until the leader has confirmed that it still leads.

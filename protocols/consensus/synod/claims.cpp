@@ -149,8 +149,6 @@ Violation ProposerRemembers::operator()(const Cluster& cluster, sim::NodeId chan
   return {};
 }
 
-std::uint64_t counted(const Node& node) { return node.voters.size(); }
-
 Violation votes_are_for_it(const Cluster& cluster, sim::NodeId changed) {
   const Node& node = cluster.node(changed);
   for (const sim::NodeId voter : node.voters) {

@@ -110,8 +110,6 @@ class ProposerRemembers {
 
 /// A proposer counts only acceptors that have accepted its proposal. Who has accepted a later one may have done so before.
 Violation votes_are_for_it(const Cluster& cluster, sim::NodeId changed);
-/// The acceptors that a proposer counts in this round.
-std::uint64_t counted(const Node& node);
 
 /// A proposer gives up a round without a quorum after `round_timeout`. Before its next round it waits as `back_off` says: not at
 /// all, or up to 2^k units after k failures.

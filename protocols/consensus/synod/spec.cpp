@@ -32,8 +32,7 @@ void add_claims(Spec<Node>& s) {
   s.conformance("backs-off-as-set", "after a round that has failed, a proposer waits as back_off says",
                 RoundsAsSet(RoundsAsSet::Rule::back_off), sim::check::when_told());
   s.sometimes("value-adopted", "a proposer proposes the value of an earlier ballot instead of its own");
-  s.always("votes-are-for-it", "a proposer counts only acceptors that have accepted its proposal", votes_are_for_it,
-           sim::check::after<&counted>());
+  s.always("votes-are-for-it", "a proposer counts only acceptors that have accepted its proposal", votes_are_for_it);
   s.sometimes("proposer-preempted", "a proposer hears of a higher ballot and gives up its round");
   s.sometimes("round-timed-out", "a round gets no quorum in time");
   s.measure("rounds", "rounds that proposers have begun since they started last", rounds_of);

@@ -73,7 +73,7 @@ namespace {
 bool is_owed_edits(const Cluster& cluster, sim::NodeId id, const VersionVector& edits) {
   const VersionVector& known = cluster.node(id).known;
   if (edits.within(known)) return false;
-  const auto is_cut_off = [&](sim::NodeId other) { return cluster.up(other) && cluster.cut_off(id, other); };
+  const auto is_cut_off = [&](sim::NodeId other) { return cluster.up(other) && !cluster.in_touch(id, other); };
   if (std::ranges::none_of(cluster.members(), is_cut_off)) return true;
   return std::ranges::any_of(cluster.members(), [&](sim::NodeId other) {
     if (!cluster.up(other) || is_cut_off(other)) return false;
@@ -198,7 +198,7 @@ bool EveryoneForgets::operator()(const Cluster& cluster, sim::NodeId /*changed*/
   const auto members = cluster.members();
   const auto keeper = std::ranges::find_if(members, [&](sim::NodeId id) { return still_keeps(cluster, id); });
   waits_ = keeper != members.end() &&
-           std::ranges::all_of(members, [&](sim::NodeId id) { return cluster.up(id) && !cluster.cut_off(*keeper, id); });
+           std::ranges::all_of(members, [&](sim::NodeId id) { return cluster.up(id) && cluster.in_touch(*keeper, id); });
   return !waits_;
 }
 

@@ -129,9 +129,6 @@ class EveryoneForgets {
   std::map<sim::NodeId, LastDelta> deltas_;
 };
 
-/// Whether no running replica stores a single edit at this moment. As a claim, it suits only runs in which the edits stop.
-bool everyone_forgets(const Cluster& cluster, sim::NodeId changed);
-
 /// A replica sends nothing to one that has confirmed everything. It sends its whole state only if it no longer has the single
 /// changes that the other one lacks (Almeida et al. 2018, Algorithm 2).
 Violation repairs_needed(const Cluster& cluster, sim::NodeId changed);

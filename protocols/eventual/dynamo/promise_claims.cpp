@@ -343,7 +343,7 @@ Violation RequestsEnd::operator()(const Cluster& cluster, sim::NodeId) {
   for (const sim::NodeId id : cluster.members()) {
     const Oldest& oldest = oldest_[id];
     if (!cluster.up(id) || oldest.operation == 0) continue;
-    if (cluster.now() - oldest.since <= cluster.node(id).config.request_timeout + 1_s || cluster.cut_off(id, id)) continue;
+    if (cluster.now() - oldest.since <= cluster.node(id).config.request_timeout + 1_s || !cluster.in_touch(id, id)) continue;
     return cluster.name(id) + " has kept a request for " + to_text(cluster.now() - oldest.since);
   }
   return {};

@@ -108,7 +108,7 @@ bool DeletionsWin::still(const Cluster& cluster, const Wrong& wrong) const {
   if (!cluster.up(wrong.site) || !cluster.up(wrong.witness)) return false;
   const Entry* held = cluster.node(wrong.site).find(wrong.key);
   if (held == nullptr || held->item().deleted) return false;
-  if (held->item().stamp < wrong.deleted && cluster.cut_off(wrong.site, wrong.witness)) return false;
+  if (held->item().stamp < wrong.deleted && !cluster.in_touch(wrong.site, wrong.witness)) return false;
   const Entry* certificate = cluster.node(wrong.witness).find(wrong.key);
   if (certificate == nullptr || certificate->item().stamp < wrong.deleted) return held->item().stamp < wrong.deleted;
   return certificate->item().deleted && held->item().stamp < certificate->item().stamp &&
@@ -188,7 +188,7 @@ bool Convergence::still(const Cluster& cluster, const Difference& d) const {
   const bool differ = !alike(answer(a, d.key), answer(b, d.key));
   const bool is_owed = cluster.at_rest() ? differ || is_behind(a, b, d.key) || is_behind(b, a, d.key)
                                          : differ && !horizon_.explains(cluster, d.a, d.b, d.key);
-  return is_owed && !cluster.cut_off(d.a, d.b);
+  return is_owed && cluster.in_touch(d.a, d.b);
 }
 
 std::optional<Convergence::Difference> Convergence::search(const Cluster& cluster) const {
@@ -196,7 +196,7 @@ std::optional<Convergence::Difference> Convergence::search(const Cluster& cluste
   for (const sim::NodeId id : members) {
     if (!cluster.up(id)) continue;
     const auto first = std::ranges::find_if(
-        members, [&](sim::NodeId other) { return other == id || (cluster.up(other) && !cluster.cut_off(other, id)); });
+        members, [&](sim::NodeId other) { return other == id || (cluster.up(other) && cluster.in_touch(other, id)); });
     if (*first == id) continue;
     for (const sim::NodeId holder : {*first, id}) {
       for (const Entry& entry : cluster.node(holder).entries) {

@@ -101,7 +101,7 @@ bool EveryoneHolds::wrong(const Cluster& cluster, std::size_t pair) const {
   if (node.members.empty()) return true;  // restarted in this instant: start() comes next
   const Status held = node.members[pair % members.size()].status;
   const bool is_wrong = up_ && cluster.at_rest() && !has_settled_ ? held != Status::alive : (held == Status::dead) == up_;
-  return is_wrong && !cluster.cut_off(observer, up_ ? observed : observer);
+  return is_wrong && cluster.in_touch(observer, up_ ? observed : observer);
 }
 
 Violation EveryoneHolds::operator()(const Cluster& cluster, sim::NodeId) {

@@ -31,9 +31,8 @@ struct Config {
   SIM_DESCRIBE(Config, log, election_timeout_min, election_timeout_max, heartbeat_interval, snapshot_after, fifo,
                visibility_timeout, message_retention_period, delay, max_receive_count, max_in_flight, deduplication_interval)
 
-  /// The largest number of leased messages: 120,000 in a standard queue, 20,000 in a FIFO queue. SQS has raised the latter
-  /// to 120,000. The default stays, so that a seed keeps its run.
-  std::uint64_t in_flight_limit() const { return max_in_flight != 0 ? max_in_flight : fifo ? 20'000 : 120'000; }
+  /// The largest number of leased messages. SQS allows 120,000, in a FIFO queue too.
+  std::uint64_t in_flight_limit() const { return max_in_flight != 0 ? max_in_flight : 120'000; }
   /// The first problem with this combination of settings, or "".
   std::string wrong() const;
   std::vector<std::string> starts() const { return {sim::enum_name(log)}; }

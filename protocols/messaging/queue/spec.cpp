@@ -93,8 +93,7 @@ Spec<Node> spec() {
       {"message_retention_period", "a message that is older than this is removed; at most 14 days"},
       {"delay", "how long a new message stays invisible; at most 15min"},
       {"max_receive_count", "after this number of receives a message becomes a dead letter; 0: never"},
-      {"max_in_flight",
-       "how many messages may be leased at the same time; 0: 120,000, or 20,000 in a FIFO queue (SQS allows 120,000 there too)"},
+      {"max_in_flight", "how many messages may be leased at the same time; 0: 120,000, as in SQS"},
       {"deduplication_interval", "how long a FIFO queue recognises a message that is sent again"},
   }));
   s.clients<Producer>("send", "send one message after the other; keys is the number of message groups");

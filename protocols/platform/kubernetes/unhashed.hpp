@@ -1,5 +1,5 @@
-// Unhashed: a field that is copied, compared and printed like any other, but is no part of a digest. A seed keeps its digest in
-// every release, so a struct that runs already carry can gain only such fields. What they change in a run still changes its digest.
+// Unhashed: a field that is copied, compared and printed like any other, but is no part of a digest.
+// What it changes in a run still changes the digest.
 #pragma once
 
 #include <string>

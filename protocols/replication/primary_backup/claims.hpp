@@ -86,10 +86,6 @@ class RestartsWhole {
 /// A read waits only for the answer to a question that its primary has asked.
 Violation questions_were_asked(const Cluster& cluster, sim::NodeId changed);
 
-/// For occasions: the view of a server, and that of its data.
-std::uint64_t view_of(const Node& node);
-std::uint64_t view_of_data(const Node& node);
-
 /// A backup that has applied as many changes as its primary has the same data.
 class CopiesEqual {
  public:
@@ -170,9 +166,6 @@ class WaitingIsTold {
   };
   sim::check::PerLife<Server> servers_;
 };
-
-/// For occasions: changes if a server leads or not, and with each request that waits there.
-std::uint64_t waiting_at(const Node& node);
 
 /// A primary sends a backup the same changes again only after `resend_after`. Each time without an answer it waits twice as long,
 /// up to the time after which the backup counts as dead.

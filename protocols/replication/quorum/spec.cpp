@@ -37,7 +37,7 @@ void add_claims(sim::check::Spec<Node>& s) {
   s.always("everyone-takes-part", "a server that others can reach takes part in their writes", EveryoneTakesPart{},
            when_told<Took, Answered>());
   s.conformance("quorums-as-set", "a request goes on as soon as r servers have said their version, or w have stored one",
-                quorums_as_set, sim::check::after<&Node::messages>() | sim::check::every(sim::Duration{2'000'000}));
+                quorums_as_set);
   s.conformance(
       "repeats-end",
       "a server repeats its messages at most `repeats` times, after repeat_after, and only to servers that have not answered",

@@ -202,8 +202,7 @@ void StepsEndInTime::note_steps(const Cluster& cluster, sim::NodeId id, Seen& se
   const Node& node = cluster.node(id);
   const sim::Time now = cluster.steady_clock(id);
   const std::optional<sim::Time> noted = std::exchange(seen.noted, now);
-  // A program that asks only every kEvery misses what is told in between.
-  if (noted && now - *noted < kEvery / 2 && !cluster.exhaustive()) {
+  if (noted && !cluster.exhaustive()) {
     for (const Advanced& told : cluster.told<Advanced>()) note_step(seen, node, told.order, now);
     return;
   }

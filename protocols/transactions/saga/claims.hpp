@@ -70,7 +70,6 @@ class RefusedForReason {
 /// If the orchestrator stands still for a while, this does not count.
 class StepsEndInTime {
  public:
-  static constexpr sim::Duration kEvery{100'000'000};  ///< for older programs, which ask the claim this often
   Violation operator()(const Cluster& cluster, sim::NodeId changed);
 
  private:

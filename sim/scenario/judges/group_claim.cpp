@@ -121,7 +121,6 @@ void add_strictness(Failure& failure, const Scenario& scenario, const std::strin
 // A claim may ask for nodes only when it is in doubt, and one such moment says little. So its members must still be apart.
 std::optional<std::string> lasting_excuse(const GroupClaim& claim, const Run& run, bool is_patient) {
   const check::Excuses& excuses = claim.excuses;
-  if (run.scenario().liveness == LivenessRule::scaled) return std::nullopt;
   const bool is_planned = claim.group < run.scenario().systems.size();  // an inner group may be asked before it is set up
   if (is_planned && excuses.own.only_excused()) return excuses.why;
   const World& world = run.world();

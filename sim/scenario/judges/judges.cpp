@@ -44,7 +44,7 @@ void merge_namesakes(std::vector<ClaimReport>& claims) {
 bool lacks_any_success(const Run& run, const Report& report) {
   const Scenario& scenario = run.scenario();
   if (report.clients.invoked == 0 || report.clients.ok > 0 || report.violation() != nullptr || report.gave_up()) return false;
-  const bool is_waived = scenario.liveness == LivenessRule::scaled || std::ranges::count(scenario.skipped, kProgressClaim) > 0;
+  const bool is_waived = std::ranges::count(scenario.skipped, kProgressClaim) > 0;
   return run.options().claims && run.options().only.empty() && !is_waived && !has_only_steps(scenario);
 }
 

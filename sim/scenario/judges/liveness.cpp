@@ -25,7 +25,7 @@ TimedClaim::TimedClaim(GroupClaim claim, const Run& run)
       within_(run.scenario().bound_of(name, info->within)),
       deadline_(run.scenario(), info->usual ? run.scenario().stated_bound(name) : within_, info->usual_nodes),
       finding_(is_eventual_ ? Finding(NotJudged{}) : Finding(Holds{})) {
-  if (info->patient) deadline_.be_patient();
+  if (info->usual) deadline_.be_patient();
 }
 
 // Both the programs of a run and the traffic between its systems show only while it goes on.
@@ -70,8 +70,7 @@ void TimedClaim::heed(const ClaimInOvertime& copy, const Recovery& recovery) {
     recovery = copy.until_in_time(*suspicion, faults_go_on);
     if (!recovery.finding.is<Failure>()) {
       // That copy had fewer faults than the run, and says little about it. The next one comes when the wait has doubled.
-      if (faults_go_on && deadline_.is_patient())
-        recovery.at = std::min(std::max(recovery.at, now + suspicion->waited), run.quiet_from());
+      if (faults_go_on) recovery.at = std::min(std::max(recovery.at, now + suspicion->waited), run.quiet_from());
       return heed(copy, recovery);
     }
   }
@@ -100,7 +99,6 @@ void TimedClaim::hold(const Run& run, NodeId changed) {
 
 Duration TimedClaim::stays(const Scene& scene) {
   if (!info->usual || info->stays == Duration{}) return info->stays;
-  if (scene.run.scenario().liveness == LivenessRule::scaled) return {};
   // A system may have a thousand inner groups, and each would need its own copy. The claims of their system show if one flaps.
   if (group >= scene.run.scenario().systems.size() && !info->at_rest) return {};
   if (info->stay_step > Duration{}) return info->stays;  // it is expensive

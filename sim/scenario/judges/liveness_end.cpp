@@ -42,7 +42,6 @@ std::string dead_link_among(const World& world, std::span<const NodeId> members)
 
 // A group that began during the run is over if no process takes part in it any more.
 bool TimedClaim::is_open(const Run& run) const {
-  if (!is_eventual_ && !deadline_.is_patient()) return false;
   const std::span<const NodeId> all = members(run.world());
   if (group < run.scenario().systems.size()) return !all.empty();
   return std::ranges::any_of(all, [&](NodeId id) { return run.world().up(id); });
@@ -119,7 +118,7 @@ void TimedClaim::decide_in_overtime(const Scene& scene, Clients clients) {
   const bool at_rest = clients == Clients::stop;
   update_deadline(scene);
   ClaimInOvertime copy = overtime(run);
-  if (at_rest) copy.come_to_rest(run.scenario());
+  if (at_rest) copy.come_to_rest();
   std::optional<Time> since = at_rest ? world.now() : false_since_;
   if (!at_rest && answer_ == Answer::yes && is_too_early(run)) since = copy.until_false(run.quiet_from() + kMinQuiet);
   Recovery recovery{.finding = Holds{}, .at = true_since_};
@@ -154,7 +153,7 @@ void TimedClaim::note_excused_replicas(const Run& run) {
   const World& world = run.world();
   std::string link = dead_link_among(world, members(world));
   if (run.scenario().plan.has_core(world.seed()) || link.empty()) return;
-  if (deadline_.is_patient() && !are_isolated(world, members(world))) {
+  if (!are_isolated(world, members(world))) {
     finding_ = NotJudged{link + ". Those that reach each other do"};
   } else {
     undecided_ = {.limit = Limit::nothing_owed, .reason = std::move(link)};

@@ -68,19 +68,6 @@ void Overtime::stop_clients() {
   world_.schedule(world_.now(), std::move(pause));
 }
 
-void Overtime::stop_random_loss(const Scenario& scenario) {
-  const auto set_lossless = [&](Link link, auto... where) {
-    if (link.loss < Ratio::one()) link.loss = {};
-    world_.network().set_link(where..., link);
-  };
-  if (world_.network().greatest_loss() == Ratio{}) return;
-  for (const Distance distance : {Distance::zone, Distance::region, Distance::world}) set_lossless(scenario.network, distance);
-  for (const DistancePlan& plan : scenario.distances) set_lossless(plan.link, plan.distance);
-  for (const LinkPlan& plan : scenario.links) {
-    if (index(plan.from) < world_.size() && index(plan.to) < world_.size()) set_lossless(plan.link, plan.from, plan.to);
-  }
-}
-
 void Overtime::end_degradations() {
   for (std::uint32_t number = 0; number < world_.faults(); ++number) {
     if (only_degrades(world_.fault(number)) && !world_.ailed_by(number).empty()) world_.end_fault(number);
@@ -98,9 +85,8 @@ ClaimInOvertime::ClaimInOvertime(const Run& run, const check::AnyClaim& claim, D
   deadline_.begin_patience(world().now());
 }
 
-void ClaimInOvertime::come_to_rest(const Scenario& scenario) {
+void ClaimInOvertime::come_to_rest() {
   overtime_.stop_clients();
-  if (!deadline_.is_patient()) overtime_.stop_random_loss(scenario);
   deadline_.come_to_rest();
 }
 
@@ -233,7 +219,7 @@ Recovery ClaimInOvertime::until_it_stays(const check::ClaimInfo& info, Duration 
 // not excuse the other faults. So they end, as they may before the quiet time: they could hold back a system that recovers.
 Recovery ClaimInOvertime::until_in_time(const Deadline::Lateness& suspicion, bool faults_go_on) {
   suspicion_ = suspicion;
-  if (faults_go_on && deadline_.is_patient()) overtime_.end_degradations();
+  if (faults_go_on) overtime_.end_degradations();
   overtime_.freeze_faults();
   deadline_.excuse_until(Time::max());
   deadline_.note(world(), suspicion);

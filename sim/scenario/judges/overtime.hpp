@@ -51,8 +51,6 @@ class Overtime {
   Undecided undecided() const;
   /// No client does anything from now on.
   void stop_clients();
-  /// Links that lose some messages lose none from now on.
-  void stop_random_loss(const Scenario& scenario);
   /// Ends the faults that only make something slow or unreliable.
   void end_degradations();
   void freeze_faults() { world_.freeze_faults(); }
@@ -80,8 +78,8 @@ class ClaimInOvertime {
   /// `everywhere`: the claim looks at the events of all groups.
   ClaimInOvertime(const Run& run, const check::AnyClaim& claim, Deadline deadline, std::uint32_t group, bool everywhere);
 
-  /// The clients stop, as convergence assumes, and the claim is told so. If it is not patient, no message is lost any more.
-  void come_to_rest(const Scenario& scenario);
+  /// The clients stop, as convergence assumes, and the claim is told so.
+  void come_to_rest();
 
   /// What an `eventually` claim waits for.
   struct Wait {

@@ -74,7 +74,7 @@ class Waits {
     for (const auto& [client, own] : by_client) {
       if (is_patient(client)) add(own, client, scenario.plan.heals_all(world.seed()));
     }
-    if (scenario.liveness != LivenessRule::scaled) add_kinds(together);
+    add_kinds(together);
     std::ranges::stable_sort(all_, {}, &Wait::since);
   }
 

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "protocols/catalog.hpp"
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/scenario/run.hpp"
 
 int main(int argc, char** argv) {

@@ -7,8 +7,8 @@
 #include <optional>
 #include <utility>
 
+#include "sim/core/parse_json.hpp"
 #include "sim/core/tree.hpp"
-#include "sim/scenario/json.hpp"
 
 namespace sim::cli::cells {
 

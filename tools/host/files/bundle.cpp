@@ -60,7 +60,7 @@ bool may_start_programs(const Scenario& scenario) { return runs_programs(scenari
 bool inherits_variables(const SystemPlan& system) { return system.protocol->admit == admit_programs; }
 
 Value host_of(const Scenario& scenario) {
-  Value host = this_host(context_or_default(scenario.program_context)->former_machine);
+  Value host = this_host();
   if (std::ranges::any_of(scenario.systems, inherits_variables)) tree::put(host, "variables", digests_of_inherited_variables());
   return host;
 }
@@ -137,7 +137,6 @@ class BundleWriter {
     if (frequency_) {
       out.emplace_back("frequency", Value::Map{{"seeds", count(frequency_->seeds)}, {"failed", count(frequency_->failed)}});
     }
-    out.emplace_back("patient", true);
     if (!cause_.empty()) out.emplace_back("cause", cause_);
     out.emplace_back("decisions", to_value(decisions_, scenario_));
     out.emplace_back("scenario", with_needed_arrivals(portable_));
@@ -223,7 +222,6 @@ Result<Bundle> read_bundle(const Value& document) {
   if (const Value* decisions = document.find("decisions"); decisions != nullptr) out.decisions = *decisions;
   if (const Value* frequency = document.find("frequency"); frequency != nullptr && !read_frequency(*frequency, out.frequency))
     return Error{"/frequency", R"(expected how many seeds of an earlier sweep failed, as {"seeds": 1000, "failed": 18})"};
-  out.patient = document.find("patient") != nullptr;
   out.cause = tree::text(document, "cause");
   if (const Value* claim = document.find("claim"); claim != nullptr && claim->text() != nullptr) out.claim = *claim->text();
   if (const Value* version = document.find("faultline"); version != nullptr && version->text() != nullptr)
@@ -261,13 +259,6 @@ std::optional<OpenedBundle> load_bundle(const std::string& path, const Bundle& b
   Loaded loaded = load_stored_scenario(attached.scenario, registry);
   for (const Error& error : loaded.errors) errors.push_back({"/scenario" + error.where, error.what});
   if (!loaded.scenario) return std::nullopt;
-  // A run keeps its verdict, and so do the smaller runs that are made of it.
-  if (!bundle.patient && !tree::has(attached.scenario, "liveness")) {
-    loaded.scenario->liveness = LivenessRule::scaled;
-    tree::put(loaded.scenario->source, "liveness", "scaled");
-  }
-  if (may_start_programs(*loaded.scenario))
-    context_or_default(loaded.scenario->program_context)->former_machine = former_machine_of(bundle.host, !bundle.patient);
   Decisions decisions;
   if (!bundle.decisions.is_nil()) {
     auto read = read_decisions(bundle.decisions, *loaded.scenario, "/decisions");

@@ -31,7 +31,6 @@ struct Bundle {
   Value inputs{};                                 ///< see bundle_inputs.hpp; nil: not stated
   std::string first_difference{};                 ///< a message, if its seed did not repeat when it was stored
   std::string cause{};                            ///< of its violation, as a baseline lists it; empty: not stated
-  bool patient = false;                           ///< false: a release up to 0.4 wrote it. See LivenessRule::scaled
 
   /// "version 0.2.0 (commit 5d909112)".
   std::string written_by() const;

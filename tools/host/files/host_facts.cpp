@@ -21,8 +21,6 @@ namespace {
 
 /// Raise it with each release in which a corrected system call can change a run.
 constexpr std::int64_t kRevisionOfCalls = 3;
-/// The last one in which programs see the real processor.
-constexpr std::int64_t kRevisionOfFormerMachines = 2;
 /// No node may open more, so a higher limit makes no difference.
 constexpr rlim_t kMaxOpenFiles = 16384;
 
@@ -72,30 +70,21 @@ Value digests_of_inherited_variables() {
   return out;
 }
 
-Value this_host(const std::optional<FormerMachine>& former) {
+Value this_host() {
   utsname system{};
   uname(&system);
   rlimit files{};
   getrlimit(RLIMIT_NOFILE, &files);
-  return Value::Map{{"calls", former ? kRevisionOfFormerMachines : kRevisionOfCalls},
+  return Value::Map{{"calls", kRevisionOfCalls},
                     {"processor", std::string(processor::kIdentity.name)},
                     {"cpu", cpu_info("model name")},
                     {"cpu_suffices", processor::has_simulated_features()},
-                    {"cpuid_traps", former ? former->trapped_cpuid : cpu_traps().cpuid},
-                    {"rdtsc_traps", former ? former->trapped_counter : cpu_traps().counter},
+                    {"cpuid_traps", cpu_traps().cpuid},
+                    {"rdtsc_traps", cpu_traps().counter},
                     {"breakpoints_trap", cpu_traps().breakpoint},
                     {"single_steps_trap", cpu_traps().single_step},
                     {"kernel", std::string(system.release)},
                     {"open_files", static_cast<std::int64_t>(std::min(files.rlim_max, kMaxOpenFiles))}};
-}
-
-// What a bundle does not say is taken to be as here. No machine is known that traps cpuid and not the counter.
-std::optional<FormerMachine> former_machine_of(const Value& stored, bool is_released) {
-  const std::int64_t* const revision = tree::at(stored, "calls").integer();
-  if (revision == nullptr ? !is_released : *revision > kRevisionOfFormerMachines) return std::nullopt;
-  const bool trapped_cpuid = tree::flag(stored, "cpuid_traps", cpu_traps().cpuid);
-  return FormerMachine{.trapped_cpuid = trapped_cpuid,
-                       .trapped_counter = tree::flag(stored, "rdtsc_traps", trapped_cpuid || cpu_traps().counter)};
 }
 
 std::string other_processor_of(const Value& stored) {

@@ -1,23 +1,19 @@
 // What a run of real programs depends on, besides its scenario, its seed and the programs. A bundle stores it.
 #pragma once
 
-#include <optional>
 #include <string>
 #include <vector>
 
 #include "sim/core/value.hpp"
-#include "tools/host/os/detail/former_machine.hpp"
 
 namespace sim::cli {
 
 /// The revision of the simulated system calls, and what the tracer cannot hide of this machine.
-Value this_host(const std::optional<FormerMachine>& former);
+Value this_host();
 /// The member `variables` of a host, for programs that inherit some.
 Value digests_of_inherited_variables();
 
-/// Of a stored run. `is_released`: a release up to 0.4 has stored it, perhaps without a host.
-std::optional<FormerMachine> former_machine_of(const Value& stored, bool is_released);
-/// The processor on which it ran, if that is another kind than this machine's. Otherwise empty.
+/// The processor of a stored run, if that is another kind than this machine's. Otherwise empty.
 std::string other_processor_of(const Value& stored);
 
 /// A sentence for each difference, which may be the reason why a stored run does not repeat. `stored` is nil in older bundles.

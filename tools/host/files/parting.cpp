@@ -7,8 +7,8 @@
 #include <sstream>
 #include <vector>
 
+#include "sim/core/parse_json.hpp"
 #include "sim/core/utf8.hpp"
-#include "sim/scenario/json.hpp"
 #include "sim/trace/jsonl.hpp"
 #include "sim/trace/packets.hpp"
 

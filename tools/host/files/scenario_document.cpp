@@ -8,6 +8,7 @@
 
 #include "sim/core/tree.hpp"
 #include "sim/scenario/lenient_json.hpp"
+#include "sim/scenario/migration.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "tools/host/files/named_files.hpp"
 #include "tools/host/files/reread.hpp"
@@ -45,12 +46,10 @@ void apply_early_sets(Converted& converted, const std::vector<std::string>& sets
   }
 }
 
-/// A member of "default" is one of edition 1. Any other name is a mistake, which is reported when the scenario is read.
+/// An object without "mix" is the ready-made nemesis. An unknown name is a mistake, which is reported when the scenario is read.
 void set_in_nemesis(Converted& converted, const std::string& assignment) {
   const std::string name = tree::text(converted.scenario, "nemesis");
-  if (name == "default") {
-    tree::put(converted.scenario, "nemesis", Value::Map{{"edition", std::int64_t{1}}});
-  } else if (name == "none") {
+  if (name == "default" || name == "none") {
     tree::erase(converted.scenario, "nemesis");
   } else if (!name.empty()) {
     return;
@@ -137,6 +136,7 @@ Converted scenario_document_with(std::vector<TextFile>& files, const std::string
   }
   const NamedFiles beside{call.folder};
   apply_early_sets(out, sets);
+  migration::upgrade_scenario(out.scenario);
   const bool converts = manifests || !paths.empty() || tree::has(out.scenario, "manifests") || tree::has(out.scenario, "trial");
   if (out.errors.empty() && converts)
     out = with_manifests(std::move(out.scenario), path, std::move(call), std::move(paths), files, registry);

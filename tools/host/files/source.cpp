@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/core/parse_json.hpp"
 #include "sim/core/utf8.hpp"
-#include "sim/scenario/json.hpp"
 #include "sim/scenario/lenient_json.hpp"
 #include "tools/host/files/scenario_document.hpp"
 #include "tools/host/files/scenario_file.hpp"

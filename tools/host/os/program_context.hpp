@@ -14,7 +14,6 @@
 #include <vector>
 
 #include "sim/check/remark.hpp"
-#include "tools/host/os/detail/former_machine.hpp"
 #include "tools/host/os/programs.hpp"
 #include "tools/host/os/secrets.hpp"
 
@@ -53,7 +52,6 @@ struct ProgramContext {
   std::function<void(const verdicts::Remark&)> listener{};
   std::shared_ptr<cli::Secrets> secrets = std::make_shared<cli::Secrets>();
   std::shared_ptr<cli::InternedStrings> roles = std::make_shared<cli::InternedStrings>();
-  std::optional<cli::FormerMachine> former_machine{};  ///< of the bundle that has the scenario
 
   /// Whether it may run: by an allowed path, or by another path of the same file.
   bool allows(const std::string& program) const;

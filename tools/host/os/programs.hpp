@@ -24,14 +24,6 @@ std::vector<std::string> all_allowed_programs();
 void remember_steps_of_programs();
 bool steps_are_remembered();
 
-/// For programs of earlier releases: what the command has heard from all its runs. Report::remarks has that of one run.
-void add_remark_of_node(const std::string& node, const std::string& remark);
-std::vector<std::string> remarks_of_nodes();
-void add_remark_of_program(const std::string& sentence);
-std::vector<std::string> remarks_of_programs();
-void note_run_in_real_time();
-bool programs_ran_in_real_time();
-
 /// A worker says nothing of what it hears on stderr. It exports that, and rank 0 imports it.
 void keep_remarks_quiet();
 Value export_remarks();

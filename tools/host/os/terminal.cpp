@@ -101,8 +101,6 @@ std::size_t columns_of(std::string_view text) {
   return room - blanks;
 }
 
-std::string grouped(std::uint64_t number) { return sim::grouped(number); }
-
 std::string rate(double a_second) {
   return a_second < 10 ? fmt::format("{:.1f}", a_second) : grouped(static_cast<std::uint64_t>(a_second));
 }

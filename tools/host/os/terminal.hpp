@@ -9,6 +9,7 @@
 #include <string_view>
 #include <thread>
 
+#include "sim/core/numerals.hpp"
 #include "sim/core/time.hpp"
 
 namespace sim::cli {
@@ -30,8 +31,6 @@ std::size_t terminal_columns();
 /// How many columns a line of text takes when it is printed. Colours take none, and wide characters two.
 std::size_t columns_of(std::string_view text);
 
-/// 1234567 as "1,234,567".
-std::string grouped(std::uint64_t number);
 /// How much a second: "3.2", "1,234".
 std::string rate(double a_second);
 /// `n` of `top` as one of eight bars. A dot means zero.

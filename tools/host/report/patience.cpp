@@ -8,7 +8,7 @@
 #include <sstream>
 #include <utility>
 
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "tools/host/os/terminal.hpp"
 
 namespace sim::cli {

@@ -31,8 +31,6 @@ std::string closing_lines(const Scenario& scenario, const Report& report, double
 
 /// Whether it is a measure that reports list as not checked.
 bool is_remarks(const MeasureReport& measure);
-/// The remarks of a run's measures that the scenario does not have, as a list.
-std::string run_remarks_text(const Scenario& scenario, const Report& report);
 
 /// A measure's value. If it has several lines, it begins with a line break.
 std::string measure_text(const Value& value);

@@ -16,8 +16,6 @@ inline constexpr std::uint64_t kReportFormat = 1;
 Exit exit_of(const Report& report);
 /// The report on one screen, which it shares with `last_lines`.
 std::string summary_text(const Scenario& scenario, const Report& report, double wall, const std::string& last_lines = {});
-/// The scenario's remarks, as a list.
-std::string remarks_text(const Scenario& scenario);
 /// No claim holds of servers that this machine has not let start.
 ClaimStatus as_reported(ClaimStatus status, const std::vector<verdicts::Remark>& remarks);
 /// The report's caveats, with those that its measures name.

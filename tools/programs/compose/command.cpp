@@ -26,7 +26,6 @@
 #include "tools/host/report/caveats.hpp"
 #include "tools/host/report/report.hpp"
 #include "tools/host/report/words.hpp"
-#include "tools/programs/compose/defaults.hpp"
 #include "tools/programs/compose/preparation.hpp"
 #include "tools/programs/compose/project_files.hpp"
 #include "tools/programs/compose/round_report.hpp"
@@ -80,7 +79,6 @@ std::string text_in(const std::string& path) {
 /// What the user has asked for. The day, the images and what runs have shown are no part of it.
 std::string recipe_of(const std::vector<TextFile>& files, const TestOptions& options, const servers::compose::Plan& plan) {
   std::string recipe = fmt::format("{} {} {}", options.exit_code_from, options.test_at, fmt::join(options.run, " "));
-  if (options.defaults != "0.4") recipe += options.defaults;  // the stamps of that release have none
   for (const TextFile& file : files) recipe += file.text;
   for (const auto& service : plan.services) recipe += " " + service.name;
   return recipe;
@@ -144,13 +142,13 @@ Exit end_after_round(const Prelude& prelude, const SweepOptions& sweep, const Re
 }
 
 bool wants_faults(const TestOptions& options) {
-  return !options.no_nemesis && std::ranges::count(options.sweep.sets, "nemesis.until=0s") == 0;
+  return !options.no_nemesis && std::ranges::count(options.sweep.sets, "nemesis=none") == 0;
 }
 
 Exit round_and_seeds(Preparation& prepared, const TestOptions& options, SweepOptions sweep, Baseline& baseline,
                      const Registry& registry, Ranks& ranks) {
   Prelude prelude{.caveats = prepared.plan.traffic.undecided};
-  const bool has_round = servers::compose::defaults_of(options).surveys && wants_faults(options) && !baseline.of_rehearsal;
+  const bool has_round = wants_faults(options) && !baseline.of_rehearsal;
   if (has_round && options.no_round) prelude.caveats.add_not_checked({.what = "the round of plain faults (--no-round)"});
   if (has_round && !options.no_round) {
     const std::optional<double> limit = seconds_of_limit(sweep.time_limit);

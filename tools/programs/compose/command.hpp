@@ -32,11 +32,9 @@ struct TestOptions {
   bool crash_first_start = false;
   std::string test_timeout = "30s";
   bool no_nemesis = false;
-  std::string defaults = "0.5";  ///< a release
   bool no_round = false;
   std::string patience{};  ///< empty: the default
   bool store_packets = false;
-  int nemesis_edition = 1;
   std::vector<std::string> without_faults{};  ///< classes
   std::vector<std::string> only_faults{};
 };

@@ -158,8 +158,6 @@ const FoundImage& ImageFinder::find(const Draft& draft, Project& project, const 
   FoundImage found;
   if (files.contains(draft.name)) {
     found = from_file(files.at(draft.name), project);
-  } else if (!options_.why_no_engine.empty()) {
-    found.origin = options_.why_no_engine;
   } else if (builder == nullptr) {
     found = from_store(draft);
   } else if (builder == &draft) {

@@ -25,7 +25,6 @@ class ImageFinder {
   struct Options {
     images::Pull pull = images::Pull::never;
     bool builds = true;
-    std::string why_no_engine{};                    ///< if it is not empty, only --image gives an image
     std::string results_folder = "faultline-test";  ///< no build sees it, since each run changes it
   };
   explicit ImageFinder(Options options) : options_(std::move(options)) {}

@@ -7,8 +7,8 @@
 
 #include "sim/check/assertion.hpp"
 #include "sim/check/finding.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/core/tree.hpp"
-#include "sim/scenario/json.hpp"
 #include "tools/host/files/scenario_file.hpp"
 #include "tools/host/os/outputs.hpp"
 

@@ -33,7 +33,7 @@ void hide_copies_at(const std::string& target, Service& service) {
 
 }  // namespace
 
-Mounts::Mounts(const std::string& out, bool is_docker) : is_docker_(is_docker) {
+Mounts::Mounts(const std::string& out) {
   std::error_code none;
   out_folder_ = fs::weakly_canonical(fs::absolute(out, none) / "file", none).parent_path();
 }
@@ -95,12 +95,9 @@ void Mounts::apply_storage(const std::string& target, const Mount& mount, bool i
 void Mounts::apply_options(const std::string& target, const Mount& mount, Service& service) const {
   service.gaps.insert(mount.unsimulated.begin(), mount.unsimulated.end());
   if (mount.is_secret && fs::path(target).parent_path() != rootfs::kSecrets) tree::append(service.config, "secrets", target);
-  if (!is_docker_ && mount.nocopy) service.gaps.insert("volume.nocopy");
-  if (!is_docker_ && !mount.tmpfs_options.empty()) service.gaps.insert("tmpfs options");
   std::error_code none;
   const bool is_new_folder = mount.kind == Mount::Kind::bind && !fs::exists(mount.source, none);
-  if (is_docker_ && tree::has(service.config, "image") && (mount.nocopy || is_new_folder))
-    tree::append(service.config, "nocopy", target);
+  if (tree::has(service.config, "image") && (mount.nocopy || is_new_folder)) tree::append(service.config, "nocopy", target);
 }
 
 void Mounts::apply(const MountTable& table, Service& service) const {
@@ -113,8 +110,7 @@ void Mounts::apply(const MountTable& table, Service& service) const {
       case Mount::Kind::volume:
       case Mount::Kind::bind: apply_storage(target, mount, is_repeated, service); break;
       case Mount::Kind::tmpfs:
-        tree::append(service.config, "tmpfs",
-                     is_docker_ && !mount.tmpfs_options.empty() ? target + ":" + mount.tmpfs_options : target);
+        tree::append(service.config, "tmpfs", !mount.tmpfs_options.empty() ? target + ":" + mount.tmpfs_options : target);
         break;
       case Mount::Kind::text:
         tree::append(service.config, "inline_files", fmt::format("{}:{:03o}:{}", target, mount.mode, mount.source));

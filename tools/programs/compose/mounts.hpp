@@ -41,7 +41,7 @@ std::filesystem::path build_context(const manifests::compose::Field& build);
 class Mounts {
  public:
   /// No copy of a folder has the folder `out`, which changes.
-  Mounts(const std::string& out, bool is_docker);
+  explicit Mounts(const std::string& out);
 
   /// Call it for all services before the first apply().
   void count(const MountTable& table, std::int64_t replicas);
@@ -57,7 +57,6 @@ class Mounts {
   void apply_storage(const std::string& target, const Mount& mount, bool is_repeated, Service& service) const;
   void apply_options(const std::string& target, const Mount& mount, Service& service) const;
 
-  bool is_docker_;
   std::filesystem::path out_folder_;
   std::map<std::string, Use> uses_;  // by source
 };

@@ -50,13 +50,6 @@ void add_test(CLI::App& app, const std::string& program, const Registry& registr
       ->capture_default_str()
       ->needs("--exit-code-from");
   command->add_flag("--no-nemesis", options->no_nemesis, "Cause only the faults that the test asks for, and start it after 5s");
-  command
-      ->add_option("--nemesis-edition", options->nemesis_edition,
-                   "2 adds partitions of all shapes, faults at the leader and\nchains, for services with replicas")
-      ->check(CLI::Range(1, 2).description(""))
-      ->type_name("1|2")
-      ->capture_default_str()
-      ->excludes("--no-nemesis");
   command->add_option("--without-faults", options->without_faults, "Leave out these classes of faults, as power-loss,disk-error")
       ->type_name("CLASSES")
       ->delimiter(',')
@@ -74,11 +67,6 @@ void add_test(CLI::App& app, const std::string& program, const Registry& registr
   command->add_flag("--no-round", options->no_round, "Leave out the round of plain faults that comes before the seeds");
   command->add_option("--patience", options->patience, "The virtual time in which a service must come back. Default: 6min")
       ->type_name("DURATION");
-  command->add_option("--defaults", options->defaults, "Take the faults and all other defaults of this release: 0.3 to 0.5")
-      ->transform(CLI::Transformer({{"0.3.0", "0.3"}, {"0.4.0", "0.4"}, {"0.5.0", "0.5"}}).description(""))
-      ->check(CLI::IsMember({"0.3", "0.4", "0.5"}).description(""))
-      ->type_name("RELEASE")
-      ->capture_default_str();
   command->add_option("--date", options->date, "The day on the clocks of the nodes, for example 2026-12-29. Default: today")
       ->type_name("DAY");
   command

@@ -12,7 +12,6 @@
 #include "sim/scenario/fault_classes.hpp"
 #include "tools/images/engine.hpp"
 #include "tools/manifests/compose_links.hpp"
-#include "tools/programs/compose/defaults.hpp"
 #include "tools/programs/compose/environment.hpp"
 #include "tools/programs/compose/selection.hpp"
 #include "tools/programs/compose/service.hpp"
@@ -87,7 +86,7 @@ std::optional<std::string> stated_begin_of_faults(const cli::TestOptions& option
 class Planner {
  public:
   Planner(Project& project, const cli::TestOptions& options, const Observed& observed)
-      : project_(&project), options_(&options), observed_(&observed), defaults_(defaults_of(options)) {}
+      : project_(&project), options_(&options), observed_(&observed) {}
 
   Plan plan(const std::string& name, ImageFinder* finder) && {
     read_options();
@@ -95,7 +94,6 @@ class Planner {
     find_images(finder);
     if (!errors().empty()) return {.errors = errors()};
     tree::put(out_.scenario, "name", name);
-    if (defaults_.stores_only_labels) tree::put(out_.scenario, "stored_packets", "labels");
     if (options_->store_packets) tree::put(out_.scenario, "stored_packets", "bytes");
     read_services();
     fit_start_period();
@@ -109,7 +107,7 @@ class Planner {
     add_grace_periods();
     if (!options_->crash_first_start) {
       spare_first_starts();
-      if (defaults_.is_docker && !options_->no_nemesis) spare_insides_of_stock_servers();
+      if (!options_->no_nemesis) spare_insides_of_stock_servers();
     }
     add_times();
     add_caveats();
@@ -123,10 +121,7 @@ class Planner {
 
   void read_options() {
     date_ = options_->date;
-    if (date_.empty() && defaults_.has_todays_date) date_ = fmt::format("{:%F}", fmt::gmtime(std::time(nullptr)));
-    if (options_->crash_first_start && !defaults_.can_crash_first_start)
-      errors().push_back(
-          {"--crash-first-start", "the faults of --defaults " + options_->defaults + " begin after the first start"});
+    if (date_.empty()) date_ = fmt::format("{:%F}", fmt::gmtime(std::time(nullptr)));
     replacements_ = select_services(*project_, *options_);
     if (const auto timeout = parse_duration(options_->test_timeout)) test_timeout_ = *timeout;
     if (test_timeout_ <= Duration{} || test_timeout_ >= manifests::compose::kLongestRun)
@@ -145,7 +140,6 @@ class Planner {
     if (patience) patience_ = *patience;
     if (!patience || patience_ < 1_s || patience_ > 3'600_s)
       errors().push_back({"--patience", "expected a duration between 1s and 1h, such as 10min"});
-    if (!defaults_.surveys) errors().push_back({"--patience", "--defaults " + options_->defaults + " has none"});
   }
 
   bool is_surveyed() const { return !observed_->habits.empty(); }
@@ -191,7 +185,7 @@ class Planner {
     std::map<std::string, Words> image_volumes;
     std::map<std::string, MountTable> tables;
     std::set<std::string> running;
-    Mounts mounts(options_->sweep.out, defaults_.is_docker);
+    Mounts mounts(options_->sweep.out);
     const std::string project = project_->name();
     for (const Draft* draft : start_order(*project_)) {
       running.insert(draft->name);
@@ -208,7 +202,6 @@ class Planner {
                                     .line = line,
                                     .was_listening = observed_->listening.contains(name),
                                     .habits = habits_of(name),
-                                    .is_docker = defaults_.is_docker,
                                     .project = project,
                                     .root = project_->root,
                                     .running = running});
@@ -240,7 +233,7 @@ class Planner {
     for (const std::string& name : awaited_.at(draft.name)) tree::append(config, "depends_on", group_name(name));
     for (const auto& [name, where] : draft.dependencies) {
       const bool has_only_to_start = services_.contains(name) && !awaited_.at(draft.name).contains(name);
-      if (defaults_.is_docker && has_only_to_start) tree::append(config, "starts_after", group_name(name));
+      if (has_only_to_start) tree::append(config, "starts_after", group_name(name));
     }
     for (const auto& [name, on] : draft.depends_on) {
       if (tree::text(on, "condition") != "healthy" || !services_.contains(name) || services_.at(name).has_healthcheck) continue;
@@ -261,9 +254,7 @@ class Planner {
     }
   }
 
-  bool is_retried(const Draft& draft) const {
-    return defaults_.retries_jobs && draft.job && draft.name != options_->exit_code_from;
-  }
+  bool is_retried(const Draft& draft) const { return draft.job && draft.name != options_->exit_code_from; }
 
   /// False: the user has chosen local programs throughout.
   bool uses_images() const {
@@ -287,10 +278,10 @@ class Planner {
                        .listens = tree::flag(service.config, "listens"),
                        .must_run_on = service.must_run_on,
                        .habits = habits_of(draft.name)};
-    out.needs_own_image = defaults_.is_docker && out.is_test && out.is_stand_in && uses_images();
+    out.needs_own_image = out.is_test && out.is_stand_in && uses_images();
     out.retries_only_after_faults = is_retried(draft) && tree::text(draft.settings, "restart", "no") == "no";
-    out.reuses_first_start = defaults_.reuses_disks && image && creates_database(*image) && tree::flag(service.config, "listens") &&
-                             !options_->crash_first_start;
+    out.reuses_first_start =
+        image && creates_database(*image) && tree::flag(service.config, "listens") && !options_->crash_first_start;
     for (const auto& [name, where] : draft.dependencies) out.dependencies.insert(name);
     for (const auto& [name, other] : services_) {  // it changes the addresses at which others find it
       if (other.gaps.contains("network_mode")) out.gaps.insert("network_mode");
@@ -298,9 +289,9 @@ class Planner {
     return out;
   }
 
-  // Under Docker's behaviour, one client runs the commands of all containers.
+  // One client runs the commands of all containers.
   void add_test_commands(const std::string& system) {
-    if (defaults_.is_docker && tree::has(out_.scenario, "clients")) return;
+    if (tree::has(out_.scenario, "clients")) return;
     tree::append(out_.scenario, "clients", Value::Map{{"workload", "test-commands"}, {"target", system}});
   }
 
@@ -320,17 +311,15 @@ class Planner {
     if (is_retried(draft)) tree::put(service.config, "retry", true);
     if (planned.retries_only_after_faults) assume("the job " + draft.name + " is run again if a fault makes it fail");
     if (planned.reuses_first_start) tree::put(service.config, "reuse", "first-start");
-    if (!defaults_.reuses_disks) tree::erase(service.config, "reuse");
     if (tree::has(service.config, "reuse")) assume(draft.name + " creates the same database in every seed");
     if (!service.assumed.empty()) assume(service.assumed);
     add_link_aliases(draft, service.config);
-    if (!date_.empty()) tree::put(service.config, "date", date_);
-    if (!defaults_.reads_assertions) tree::put(service.config, "assertions", false);
+    tree::put(service.config, "date", date_);
     if (planned.is_test) tree::put(service.config, "start_at", to_text(test_at()));
-    if (planned.is_test && defaults_.reads_assertions) tree::put(service.config, "test_cases", true);
+    if (planned.is_test) tree::put(service.config, "test_cases", true);
     const std::string name = group_name(draft.name);
     if (name != draft.name) tree::append(service.config, "aliases", draft.name);
-    if (defaults_.reads_assertions && has_test_commands(service.config, images_.at(draft.name).image)) add_test_commands(name);
+    if (has_test_commands(service.config, images_.at(draft.name).image)) add_test_commands(name);
     add_habits(planned, service.config);
     if (!draft.job) targets_.push_back({.name = name, .nodes = static_cast<std::size_t>(replicas_of(draft))});
     if (tree::flag(service.config, "may_finish")) assume(draft.name + " may exit with 0, since it has no port and no health check");
@@ -341,8 +330,6 @@ class Planner {
   }
 
   void read_fault_options() {
-    if (options_->nemesis_edition != 1 && !has_editions())
-      errors().push_back({"--nemesis-edition", "the faults of --defaults 0.3 have no editions"});
     const auto select = [&](const char* key, const std::vector<std::string>& classes) {
       if (!classes.empty()) tree::put(fault_selection_, key, Value::List(classes.begin(), classes.end()));
     };
@@ -353,8 +340,12 @@ class Planner {
   }
 
   void add_nemesis() {
-    const reading::Edition edition = options_->nemesis_edition == 1 ? reading::Edition::first : reading::Edition::second;
-    Value nemesis = defaults_.nemesis(targets_, count_nodes(), kFaultsBegin + start_period_, edition);
+    Value nemesis = reading::nemesis_for_servers(targets_, {.begin = kFaultsBegin + start_period_});
+    for (const reading::Servers& system : targets_) {
+      const Value one = Value::Map{{"random", std::int64_t{1}}, {"of", system.name}};
+      const Value lasts = Value::Map{{"uniform", Value::List{"500ms", "6s"}}};
+      tree::append(nemesis, "mix", Value::Map{{"kill", one}, {"for", lasts}, {"new_address", true}});
+    }
     for (const auto& [key, classes] : tree::members(fault_selection_)) tree::slot(nemesis, key) = classes;
     tree::put(out_.scenario, "nemesis", std::move(nemesis));
   }
@@ -415,9 +406,8 @@ class Planner {
     for (const Draft& draft : project_->services) {
       if (!runs(draft) || draft.job || !tree::has(draft.settings, "stop_grace_period")) continue;
       const Duration grace = manifests::compose::time_at(draft.settings, "stop_grace_period", {});
-      const std::string where = defaults_.is_docker ? "in the seeds, " : "";
-      if (grace > kMaxGrace && !(defaults_.is_docker && options_->no_nemesis))
-        unsimulated_[where + "stop_grace_period beyond " + to_text(kMaxGrace)].push_back(draft.name);
+      if (grace > kMaxGrace && !options_->no_nemesis)
+        unsimulated_["in the seeds, stop_grace_period beyond " + to_text(kMaxGrace)].push_back(draft.name);
       for (Value& fault : tree::list_at(out_.scenario, "nemesis/mix")) {
         if (tree::text(fault, "stop/of") != group_name(draft.name)) continue;
         tree::put(fault, "for", to_text(std::clamp(grace, Duration{1_ms}, kMaxGrace) * 5 / 4));
@@ -434,7 +424,7 @@ class Planner {
   /// What a restart policy may add after a crash loop.
   Duration back_off() const {
     const auto restarts = [](const auto& service) { return tree::text(service.second.config, "on_exit").starts_with("restart"); };
-    return defaults_.is_docker && std::ranges::any_of(services_, restarts) ? Duration{10_s} : Duration{};
+    return std::ranges::any_of(services_, restarts) ? Duration{10_s} : Duration{};
   }
 
   void add_times() {
@@ -444,7 +434,7 @@ class Planner {
     tree::put(out_.scenario, "quiet", to_text(quiet));
     out_.faults_begin = Time{} + kFaultsBegin + start_period_;
     out_.recovery = recovery();
-    out_.patience = defaults_.surveys ? patience_ + start_period_ : recovery();
+    out_.patience = patience_ + start_period_;
     const bool alone = std::ranges::count_if(project_->services, runs) == 1;  // then its claims are named after the protocol
     for (const Draft& draft : project_->services) {
       const std::string claim = (alone ? "servers" : group_name(draft.name)) + ".service-returns";
@@ -465,22 +455,13 @@ class Planner {
     return names;
   }
 
-  bool has_editions() const { return options_->defaults != "0.3"; }
-
-  bool would_edition_2_add_faults() const {
-    const bool has_edition_1 = !options_->no_nemesis && has_editions() && options_->nemesis_edition == 1;
-    return has_edition_1 && std::ranges::any_of(targets_, &reading::Servers::is_cluster);
-  }
-
   void add_caveats() {
     const auto leave_out = [&](std::string text) { tree::append(out_.scenario, "not_simulated", std::move(text)); };
     assume("a container that a fault ends is started again");
     for (const std::string& remark : remarks_on_variables(*project_)) assume(remark);
     if (options_->exit_code_from.empty() && !tree::has(out_.scenario, "clients"))
       leave_out("the data: no test writes or reads any (--exit-code-from)");
-    if (!defaults_.reads_assertions) leave_out("assertions and the cases of tests (--defaults " + options_->defaults + ")");
     if (options_->no_nemesis) leave_out("faults that no test asks for (--no-nemesis)");
-    if (would_edition_2_add_faults()) leave_out("faults that aim at a leader among replicas (--nemesis-edition 2)");
     if (const std::set<std::string> names = unreached_dependencies(); is_surveyed() && !names.empty())
       leave_out("dependencies that no request has reached (--request): " + with_commas(names));
     if (!left_out_.empty()) leave_out("services that do not run: " + with_commas(left_out_));
@@ -490,7 +471,6 @@ class Planner {
   Project* project_;
   const cli::TestOptions* options_;
   const Observed* observed_;
-  Defaults defaults_;
   Replacements replacements_;
   std::map<std::string, FoundImage> images_;  // these three have the services that run
   std::map<std::string, Service> services_;

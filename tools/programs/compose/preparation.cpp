@@ -5,9 +5,7 @@
 #include "sim/core/tree.hpp"
 #include "tools/host/files/scenario_document.hpp"
 #include "tools/host/os/terminal.hpp"
-#include "tools/programs/compose/defaults.hpp"
 #include "tools/programs/compose/image_finder.hpp"
-#include "tools/programs/compose/start_order.hpp"
 #include "tools/programs/compose/survey.hpp"
 
 namespace sim::servers::compose {
@@ -41,17 +39,19 @@ class Preparer {
         options_(&options),
         seed_(seed),
         registry_(&registry),
-        defaults_(defaults_of(options)),
         finder_({.pull = options.pull ? images::Pull::missing : images::Pull::never,
                  .builds = !options.dry_run,
-                 .why_no_engine = defaults_.uses_engine || options.pull ? "" : "--defaults " + options.defaults,
                  .results_folder = options.sweep.out}) {}
 
   std::optional<Preparation> prepare() && {
     out_.plan = plan_of(*files_, *options_, &finder_);
     for (const std::string& warning : out_.plan.warnings) cli::complain(warning);
-    const bool surveys = defaults_.surveys && !options_->dry_run;
-    if (!is_valid() || !(surveys ? fit_by_survey() : fit_by_probes())) return std::nullopt;
+    if (!is_valid()) return std::nullopt;
+    if (options_->dry_run) {
+      fit_without_runs();
+    } else if (!fit_by_survey()) {
+      return std::nullopt;
+    }
     return std::move(out_);
   }
 
@@ -94,18 +94,11 @@ class Preparer {
     return rehearse_plan() && (!has_test(bare) || spare_what_the_test_changes(bare)) && spare_the_test(bare);
   }
 
-  // As release 0.4 does it: one run for the start, and one for the requests.
-  bool fit_by_probes() {
-    if (defaults_.observes_start && !options_->dry_run) {
-      const std::optional<Observed> observed = observe_start(out_.plan, options_->sweep, seed_, *registry_);
-      if (!observed || !plan_again(*observed)) return false;
-    }
+  void fit_without_runs() {
     drop_unwanted_nemesis();
-    const Plan bare = out_.plan;
-    const std::optional<Value> probed = with_probed_traffic(bare.scenario, bare.traffic, *options_, seed_, *registry_);
-    if (!probed) return false;
-    out_.plan.scenario = *probed;
-    return options_->dry_run || (rehearse_plan() && spare_the_test(bare));
+    Plan& plan = out_.plan;
+    const std::optional<Value> named = with_named_traffic(plan.scenario, plan.traffic, "--dry-run probes no port");
+    plan.scenario = named ? *named : with_traffic(plan.scenario, plan.traffic);
   }
 
   /// `bare` has no requests yet.
@@ -147,7 +140,6 @@ class Preparer {
   const cli::TestOptions* options_;
   std::uint64_t seed_;
   const Registry* registry_;
-  Defaults defaults_;
   ImageFinder finder_;
   Preparation out_;
 };

@@ -35,27 +35,6 @@ void add_environment(const Draft& draft, Service& service) {
     tree::append(service.config, "env", std::string(name).append("=").append(value));
 }
 
-void add_names(const Draft& draft, Service& service) {
-  std::vector<Field> names{draft.definition["container_name"], draft.definition["hostname"]};
-  const Field networks = draft.definition["networks"];
-  for (const std::string& network : networks.value->map() == nullptr ? Words() : networks.keys())
-    std::ranges::copy(networks[network]["aliases"].items(), std::back_inserter(names));
-  for (const Field& name : names) {
-    if (const auto text = name.text(); text && *text != draft.name) tree::append(service.config, "aliases", *text);
-  }
-}
-
-/// Docker merges a health check with that of the image, field by field.
-void add_probe_times(const Draft& draft, const images::Healthcheck& of_image, Service& service) {
-  if (!draft.unchecked)
-    service.start_period = manifests::compose::time_at(draft.settings, "healthcheck/start_period", of_image.start_period);
-  if (!service.has_healthcheck) return;
-  const Duration usual = of_image.timeout == Duration{} ? kLongestProbe : of_image.timeout;
-  const Duration timeout = manifests::compose::time_at(draft.settings, "healthcheck/timeout", usual);
-  if (timeout > kLongestProbe) service.unsimulated.insert("healthcheck.timeout beyond " + to_text(kLongestProbe));
-  tree::put(service.config, "probe_timeout", to_text(std::clamp(timeout, Duration{10_ms}, kLongestProbe)));
-}
-
 /// Until its first check has passed, if that comes after the start period.
 Duration time_to_health(const Draft& draft, const images::Healthcheck& of_image) {
   const Duration usual = of_image.interval == Duration{} ? Duration{30_s} : of_image.interval;
@@ -82,12 +61,12 @@ void add_ending(const ServiceInput& input, Service& service) {
   const std::string restart = tree::text(draft.settings, "restart", "no");
   const bool may_stay_down = restart == "no" || restart == "on-failure";
   const std::int64_t max_restarts = tree::integer(draft.settings, "max_restarts");
-  if (max_restarts > 0 && (draft.job || !input.is_docker)) service.unsimulated.insert("the limit on restarts");
+  if (max_restarts > 0 && draft.job) service.unsimulated.insert("the limit on restarts");
   if (draft.job) {
     if (!may_stay_down) service.unsimulated.insert("restarts after a success");
     return tree::put(service.config, "on_exit", "done");
   }
-  if (restart == "on-failure" && input.is_docker) {
+  if (restart == "on-failure") {
     tree::put(service.config, "on_exit", "restart-on-failure");
     if (max_restarts > 0) tree::put(service.config, "max_restarts", max_restarts);
   } else if (restart != "no") {
@@ -139,14 +118,8 @@ Service service_of(const ServiceInput& input) {
   Service service = image ? as_container(input) : as_stand_in(input);
   add_environment(draft, service);
   const images::Healthcheck check_of_image = image ? image->config.healthcheck : images::Healthcheck();
-  std::set<std::string> also_read;
-  if (input.is_docker) {
-    also_read = add_docker_settings(input, service);
-    if (service.has_healthcheck) service.start_period = time_to_health(draft, check_of_image);
-  } else {
-    add_names(draft, service);
-    add_probe_times(draft, check_of_image, service);
-  }
+  const std::set<std::string> also_read = add_docker_settings(input, service);
+  if (service.has_healthcheck) service.start_period = time_to_health(draft, check_of_image);
   if (!draft.job) add_ports(draft, input.habits, service);
   add_ending(input, service);
   note_unsimulated(draft.definition, also_read, service);

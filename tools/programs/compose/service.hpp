@@ -35,7 +35,6 @@ struct ServiceInput {
   std::optional<std::string> line{};  ///< of --run
   bool was_listening = false;         ///< in a run without faults
   Habits habits{};
-  bool is_docker = false;  ///< the rest is for that behaviour
   const std::string& project;
   const manifests::compose::Field& root;
   const std::set<std::string>& running;  ///< services

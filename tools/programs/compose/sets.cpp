@@ -13,7 +13,7 @@ std::string setting(const Plan& plan, const PlannedService& service, const std::
 }
 
 std::vector<std::string> without_faults(const Plan& plan, std::vector<std::string> sets) {
-  if (tree::has(plan.scenario, "nemesis")) sets.emplace_back("nemesis.until=0s");
+  if (tree::has(plan.scenario, "nemesis")) sets.emplace_back("nemesis=none");
   // One full run shows a service that fails late by itself. A test keeps every run going for as long.
   if (tree::has(plan.scenario, "nemesis") && std::ranges::none_of(plan.services, &PlannedService::is_test))
     sets.emplace_back("ends_when_decided=false");

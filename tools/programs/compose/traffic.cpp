@@ -6,7 +6,6 @@
 
 #include "sim/core/tree.hpp"
 #include "sim/core/words.hpp"
-#include "tools/programs/compose/defaults.hpp"
 #include "tools/programs/compose/environment.hpp"
 #include "tools/programs/compose/health_requests.hpp"
 #include "tools/programs/servers/container.hpp"
@@ -85,7 +84,7 @@ void add_requests(const Draft& draft, const Value& config, const cli::TestOption
   const Field own = draft.definition["x-faultline"];
   const PublishedPorts ports = published_ports(draft, traffic);
   PublishedPorts unnamed = ports;
-  const bool surveys = defaults_of(options).surveys && !options.dry_run;
+  const bool surveys = !options.dry_run;
   const std::size_t of_others = traffic.requests.size();
   const auto add = [&](http::Request request, bool is_named) {
     const std::uint16_t outside = ports.contains(request.port) ? ports.at(request.port) : request.port;
@@ -216,6 +215,15 @@ Value with_traffic(Value scenario, const Traffic& traffic) {
   }
   tree::put(scenario, "systems", std::move(systems));
   return scenario;
+}
+
+std::optional<Value> with_named_traffic(const Value& scenario, Traffic traffic, const std::string& why) {
+  const std::size_t probes = std::erase_if(traffic.requests, [&](const PlannedRequest& planned) {
+    if (!planned.is_named) traffic.leave_out(fmt::format("{}:{}", planned.system, planned.request.port), why);
+    return !planned.is_named;
+  });
+  if (probes == 0) return std::nullopt;
+  return with_traffic(scenario, traffic);
 }
 
 std::string requests_text(const Value& scenario) {

@@ -37,9 +37,6 @@ struct Traffic {
 Traffic read_traffic(manifests::compose::Project& project, const Value& scenario, const cli::TestOptions& options);
 /// Adds the clients, and the time in which they show that the services are stable.
 Value with_traffic(Value scenario, const Traffic& traffic);
-/// The same, after runs without faults have shown what the ports answer. Nothing: a mistake was reported on stderr.
-std::optional<Value> with_probed_traffic(const Value& scenario, Traffic traffic, const cli::TestOptions& options,
-                                         std::uint64_t seed, const Registry& registry);
 /// The same with only the requests that the user has named. Nothing: there are no others.
 std::optional<Value> with_named_traffic(const Value& scenario, Traffic traffic, const std::string& why);
 /// A line for each request of a scenario.

@@ -205,15 +205,13 @@ Step Journal::step(Moment now, std::string input) {
     d.add(std::string_view(program));
     for (const std::string& argument : origin_->command.arguments) d.add(std::string_view(argument));
     const Command& how = origin_->command;
-    if (how.call_takes != 0 || how.preemption != 0 || !how.diagnostics)
-      d.add(static_cast<std::uint64_t>(how.call_takes), std::uint64_t{how.preemption} * 2 + (how.diagnostics ? 1 : 0));
+    d.add(static_cast<std::uint64_t>(how.call_takes), std::uint64_t{how.preemption} * 2 + (how.diagnostics ? 1 : 0));
   }
   d.add(static_cast<std::uint64_t>(now.steady), static_cast<std::uint64_t>(now.wall));
   d.add(std::string_view(input));
   // Only the memo must tell the kinds of files and of time apart. The journal's digest has the results, and stays if they do.
   Digest variant = d;
   variant.add(std::uint64_t{origin_->command.own_files}, std::uint64_t{origin_->command.real_time});
-  variant.add(std::string_view(wire::encode(context.former_machine)));
   const std::uint64_t key = variant.value();
   auto next = std::make_shared<Head>();
   Step out;

@@ -262,8 +262,7 @@ struct StepRequest {
   std::vector<kernel::SpinHint> spins{};  ///< only in the first
   std::string orders{};                   ///< one after the other, as wire.hpp writes them
   bool logs_calls = false;
-  std::optional<cli::FormerMachine> former{};
-  SIM_DESCRIBE(StepRequest, steady, wall, core, spins, orders, logs_calls, former)
+  SIM_DESCRIBE(StepRequest, steady, wall, core, spins, orders, logs_calls)
 };
 
 }  // namespace sim::guest

@@ -29,8 +29,7 @@ kernel::Settings settings_of(const Command& command, std::uint64_t seed) {
           .cpu_seconds = command.cpu_seconds,
           .call_takes = command.call_takes,
           .preemption = {command.preemption},
-          .logs_calls = command.logs_calls,
-          .former = cli::context_or_default(command.context)->former_machine};
+          .logs_calls = command.logs_calls};
 }
 
 }  // namespace

@@ -29,7 +29,7 @@ Host::Host(Kernel& kernel, IpAddress address, std::string undo_dir, const Mounts
     procfs.describe_container(mounts, kernel.settings.docker->sysctls);
     for (const Sysctl& sysctl : kernel.settings.docker->sysctls) network.tcp.configure(sysctl);
   }
-  if (!kernel.settings.former) complete_proc();
+  complete_proc();
 }
 
 // The folder is there on every kernel, so that /dev looks the same.

@@ -47,12 +47,11 @@ void fix_auxiliary_vector(NewImage& image) {
 
 }  // namespace
 
-void Portability::narrow(const Settings& settings, Filter::Exception& passing) {
+void Portability::narrow(Filter::Exception& passing) {
   using Kind = ArgumentTest::Kind;
   const long call = passing.syscall;
   std::vector<ArgumentTest>& needs = passing.needs;
-  if (call == SYS_mmap && StandIns::are_needed(settings)) needs.push_back({.argument = protection, .mask = PROT_EXEC});
-  if (settings.former) return;
+  if (call == SYS_mmap && StandIns::are_needed()) needs.push_back({.argument = protection, .mask = PROT_EXEC});
   if (call == SYS_mmap) needs.push_back({.argument = length, .value = kLargeMapping, .kind = Kind::is_below});
   if (call == SYS_mremap) needs.push_back({.argument = kNewLengthOfMremap, .value = kLargeMapping, .kind = Kind::is_below});
   if (call == SYS_prctl) needs.push_back({.argument = 0, .value = PR_GET_AUXV, .kind = Kind::differs});
@@ -60,9 +59,7 @@ void Portability::narrow(const Settings& settings, Filter::Exception& passing) {
 }
 
 void Portability::arrange(TracedThread& thread, NewImage& image) {
-  const bool traps_cpuid = !settings_.former || settings_.former->trapped_cpuid;
-  for (const auto& [number, first, second] : processor::calls_after_exec(traps_cpuid)) image.execute(number, first, second);
-  if (settings_.former) return;
+  for (const auto& [number, first, second] : processor::calls_after_exec()) image.execute(number, first, second);
   if (!fix_first_mappings(thread, image))
     findings_.remark("has addresses that differ between kernels, because this one lets nobody change its first mappings");
   fix_auxiliary_vector(image);
@@ -70,7 +67,7 @@ void Portability::arrange(TracedThread& thread, NewImage& image) {
 
 bool Portability::absorbs(Thread& thread, Stop stop) {
   if (stop.kind == Stop::Kind::signal) {
-    if (settings_.former || query_of(thread, stop.signal) != processor::Query::cpuid) return false;
+    if (query_of(thread, stop.signal) != processor::Query::cpuid) return false;
     ++cpuids_in_a_row_;
     if (cpuids_in_a_row_ > kMaxCpuidsInARow) return false;
     answer_query(thread, stop.signal);
@@ -78,11 +75,11 @@ bool Portability::absorbs(Thread& thread, Stop stop) {
   }
   if (stop.kind != Stop::Kind::syscall) return false;
   const Request request = thread.request();
-  if (request.number == SYS_prctl && request.arguments[0] == PR_GET_AUXV && !settings_.former) {
+  if (request.number == SYS_prctl && request.arguments[0] == PR_GET_AUXV) {
     thread.set_result(-EINVAL);  // as before Linux 6.4. The kernel would show the vector that it has made
     return true;
   }
-  if (FaultHandlers::is_about_them(request) && !settings_.former) {
+  if (FaultHandlers::is_about_them(request)) {
     thread.process->fault_handlers.note_sigaction(thread);
     return true;
   }
@@ -93,12 +90,12 @@ bool Portability::absorbs(Thread& thread, Stop stop) {
 }
 
 bool Portability::takes_over(const Request& request) const {
-  return (is_large(request) && !settings_.former) || (maps_code(request) && StandIns::are_needed(settings_));
+  return is_large(request) || (maps_code(request) && StandIns::are_needed());
 }
 
 long Portability::carry_out(TracedThread& thread) {
   const Request request = thread.request();
-  const long result = is_large(request) && !settings_.former ? map_at_first_fit(thread, request) : thread.execute(request);
+  const long result = is_large(request) ? map_at_first_fit(thread, request) : thread.execute(request);
   if (result < 0 || !maps_code(request)) return result;
   const std::string descriptor_name = "fd/" + std::to_string(static_cast<int>(request.arguments[descriptor]));
   stand_ins_.patch_library(thread, {.file = path_in_proc(thread.tid(), descriptor_name),
@@ -120,7 +117,7 @@ void Portability::answer_query(Thread& thread, int signal) const {
     page->now += guest::ClockPage::kReading;
     return static_cast<std::uint64_t>(page->now + page->steady_origin);
   };
-  const processor::Answers answers{.read_counter = read_counter, .shows_real_processor = settings_.former.has_value()};
+  const processor::Answers answers{.read_counter = read_counter};
   processor::emulate(thread.code(), answers, thread.change_registers());
   thread.process->fault_handlers.restore(thread, signal);
 }

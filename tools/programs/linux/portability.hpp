@@ -5,6 +5,7 @@
 #pragma once
 
 #include "tools/programs/linux/processes.hpp"
+#include "tools/programs/linux/settings.hpp"
 #include "tools/programs/linux/stand_ins.hpp"
 #include "tools/programs/ptrace/image.hpp"
 
@@ -13,10 +14,10 @@ namespace sim::kernel {
 class Portability {
  public:
   Portability(const Settings& settings, const Clock& clock, Findings& findings)
-      : settings_(settings), clock_(clock), findings_(findings), stand_ins_(settings, findings) {}
+      : settings_(settings), clock_(clock), findings_(findings), stand_ins_(findings) {}
 
   /// For a call that the filter would let pass: adds the stops that are needed here.
-  static void narrow(const Settings& settings, Filter::Exception& passing);
+  static void narrow(Filter::Exception& passing);
 
   /// After exec, before and after the image is finished.
   void arrange(TracedThread& thread, NewImage& image);

@@ -57,9 +57,9 @@ struct Subject {
   std::vector<std::string> fields_after_name;
 };
 
-std::vector<Mapping> mappings_of(const Source& source, const Subject& subject) {
+std::vector<Mapping> mappings_of(const Subject& subject) {
   const std::vector<Mapping> real = parse_mappings(subject.process == nullptr ? "" : subject.real("maps"));
-  return source.kernel.settings.former ? real : as_on_every_kernel(real);
+  return as_on_every_kernel(real);
 }
 
 std::string line_of(const Source& source, const Mapping& mapping) {
@@ -164,7 +164,7 @@ std::string proc_limits(const Source& source) {
 
 std::string proc_maps(const Source& source) {
   std::string text;
-  for (const Mapping& mapping : mappings_of(source, Subject(source))) text += line_of(source, mapping);
+  for (const Mapping& mapping : mappings_of(Subject(source))) text += line_of(source, mapping);
   return text;
 }
 
@@ -177,7 +177,7 @@ std::string proc_smaps(const Source& source) {
   const auto page = static_cast<std::uint64_t>(getpagesize());
   std::string text;
   const auto add = [&](std::string_view name, std::uint64_t bytes) { text += fmt::format("{:<16}{:>8} kB\n", name, bytes / 1024); };
-  for (const Mapping& mapping : mappings_of(source, subject)) {
+  for (const Mapping& mapping : mappings_of(subject)) {
     const std::uint64_t dirty = mapping.permissions[1] == 'w' ? page : 0;
     text += line_of(source, mapping);
     add("Size:", mapping.end - mapping.start);
@@ -192,7 +192,7 @@ std::string proc_smaps(const Source& source) {
 std::string proc_auxv(const Source& source) {
   const Subject subject(source);
   if (subject.process == nullptr) return {};
-  return source.kernel.settings.former ? subject.real("auxv") : subject.process->auxiliary_vector;
+  return subject.process->auxiliary_vector;
 }
 
 std::string proc_fdinfo(const Source& source) {

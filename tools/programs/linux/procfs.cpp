@@ -230,7 +230,6 @@ void Procfs::describe_container(const Mounts& mounts, const std::vector<Sysctl>&
 
 bool Procfs::shows(const std::string& path) const {
   const std::string name = parse_path(path).general;
-  if (name == "self/smaps" && kernel_.settings.former) return false;
   const std::string folder = name + "/";
   const auto is_at_or_below = [&](std::string_view file) { return file == name || file.starts_with(folder); };
   return name.empty() || std::ranges::any_of(kFiles, is_at_or_below, &File::name) ||

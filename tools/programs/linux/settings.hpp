@@ -8,7 +8,6 @@
 
 #include "sim/core/describe.hpp"
 #include "sim/core/ratio.hpp"
-#include "tools/host/os/detail/former_machine.hpp"
 #include "tools/programs/linux/detail/container_options.hpp"
 #include "tools/programs/ptrace/time.hpp"
 
@@ -53,7 +52,6 @@ struct Settings {
   bool logs_calls = false;                     ///< into Findings
   bool relays_channels = false;                ///< sockets and named pipes on shared volumes reach other hosts
   std::optional<ContainerOptions> docker{};    ///< it is run as by Docker, with or without an image
-  std::optional<cli::FormerMachine> former{};  ///< it repeats a run of an earlier release
 
   bool has_pid_namespace() const { return docker && docker->has_pid_namespace; }
   bool has_terminal() const { return docker && docker->tty; }

@@ -131,7 +131,7 @@ void SharedVolumes::note_removal(const FolderAndName& entry) {
 void SharedVolumes::require_relays(const Found& file) const {
   if (kernel_.settings.relays_channels || !foreign_channels_.contains(file.id())) return;
   throw Unsupported{"uses " + file.path() +
-                    R"( of another node, but sockets and named pipes on a shared volume need "behaviour": "linux" or "docker")"};
+                    R"( of another node, but sockets and named pipes on a shared volume work only between servers)"};
 }
 
 SharedPipe& SharedVolumes::pipe_of(const Found& file) {

@@ -18,9 +18,9 @@ namespace {
 using processor::Query;
 using Queries = std::vector<cli::QueryInFile>;
 
-bool is_replaced(const Settings& settings, Query query) {
-  if (query == Query::counter) return !cli::cpu_traps().counter && (!settings.former || settings.former->trapped_counter);
-  return processor::kIdentity.has_cpuid && !cli::cpu_traps().cpuid && (!settings.former || settings.former->trapped_cpuid);
+bool is_replaced(Query query) {
+  if (query == Query::counter) return !cli::cpu_traps().counter;
+  return processor::kIdentity.has_cpuid && !cli::cpu_traps().cpuid;
 }
 
 /// Each file is searched once. One that is no ELF file has the code of a compiler at run time, for which each report has a caveat.
@@ -40,12 +40,10 @@ std::shared_ptr<const Queries> queries_of(const std::string& file) {
 
 }  // namespace
 
-bool StandIns::are_needed(const Settings& settings) {
-  return (is_replaced(settings, Query::counter) || is_replaced(settings, Query::cpuid)) && processor::has_decoder();
-}
+bool StandIns::are_needed() { return (is_replaced(Query::counter) || is_replaced(Query::cpuid)) && processor::has_decoder(); }
 
 void StandIns::patch_program(const TracedThread& thread) {
-  if (!are_needed(settings_)) return;
+  if (!are_needed()) return;
   // The program itself may have no name any more.
   const std::string program = path_in_proc(thread.tid(), "exe");
   const std::string name = read_link(program);
@@ -59,11 +57,11 @@ void StandIns::patch_program(const TracedThread& thread) {
 }
 
 void StandIns::patch_library(const TracedThread& thread, const Code& code) {
-  if (!are_needed(settings_)) return;
+  if (!are_needed()) return;
   const Memory memory = thread.memory();
   const std::shared_ptr<const Queries> queries = queries_of(code.file);
   for (const auto& [patch, is_certain] : *queries) {
-    if (patch.offset < code.offset || patch.offset - code.offset >= code.size || !is_replaced(settings_, patch.query)) continue;
+    if (patch.offset < code.offset || patch.offset - code.offset >= code.size || !is_replaced(patch.query)) continue;
     const std::uint64_t address = code.start + (patch.offset - code.offset);
     if (memory.read_code(address, patch.original.size()) != patch.original) continue;
     if (is_certain && !code.is_shared && memory.try_write_code(address, patch.stand_in)) continue;

@@ -19,15 +19,14 @@ class StandIns {
     bool is_shared = false;
   };
 
-  StandIns(const Settings& settings, Findings& findings) : settings_(settings), findings_(findings) {}
+  explicit StandIns(Findings& findings) : findings_(findings) {}
 
-  static bool are_needed(const Settings& settings);
+  static bool are_needed();
   /// The program and its loader, after exec.
   void patch_program(const TracedThread& thread);
   void patch_library(const TracedThread& thread, const Code& code);
 
  private:
-  const Settings& settings_;
   Findings& findings_;
 };
 

@@ -198,7 +198,7 @@ Outcome sys_preadv(Call& call, int fd, Ptr<iovec> parts, unsigned count, off_t o
   return read_file(call, {.fd = fd, .data = Vector{parts, count}, .offset = offset});
 }
 
-// On any other file it must not prolong the turn as pread does, or stored runs would change.
+// Only a random device needs the seed.
 Outcome preadv_of_program(Call& call, int fd, Ptr<iovec> parts, unsigned count, off_t offset) {
   const bool is_random = call.kernel.descriptors.find(call.process, fd).kind == FileKind::random;
   return is_random ? sys_preadv(call, fd, parts, count, offset) : passes();

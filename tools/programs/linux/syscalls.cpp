@@ -55,7 +55,7 @@ Filter make_filter(const Settings& settings) {
       passing.push_back({syscall.number, treatment.passes_if});
     }
   }
-  for (Filter::Exception& exception : passing) Portability::narrow(settings, exception);
+  for (Filter::Exception& exception : passing) Portability::narrow(exception);
   return {Filter::Action::stop, passing};
 }
 
@@ -98,10 +98,10 @@ bool stops_only_for_caches(const Settings& settings, long number) {
 
 const Filter& filter_for(const Settings& settings) {
   static std::mutex mutex;
-  static std::map<std::tuple<Mode, bool, bool, bool, bool, bool, bool>, Filter> filters;
+  static std::map<std::tuple<Mode, bool, bool, bool, bool>, Filter> filters;
   const std::lock_guard lock(mutex);
   const std::tuple key(settings.mode, settings.stops_at_all_calls(), settings.preempts_at_calls, settings.shares_files,
-                       settings.has_terminal(), settings.former.has_value(), StandIns::are_needed(settings));
+                       settings.has_terminal());
   if (!filters.contains(key)) filters.emplace(key, make_filter(settings));
   return filters.at(key);
 }

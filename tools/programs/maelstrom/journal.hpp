@@ -15,10 +15,4 @@ struct Journal : guest::Journal {
       : guest::Journal(std::move(command), seed, std::move(name)) {}
 };
 
-/// For programs of earlier releases: what all runs of this process have done outside of the seed's control. Report::remarks has
-/// that of one run.
-inline std::vector<std::string> remarks_on_programs() { return cli::remarks_of_programs(); }
-/// Whether one has run in real time.
-inline bool ran_in_real_time() { return cli::programs_ran_in_real_time(); }
-
 }  // namespace sim::maelstrom

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 
 namespace sim::maelstrom::json {
 

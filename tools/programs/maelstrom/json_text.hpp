@@ -8,6 +8,8 @@
 #include <utility>
 #include <vector>
 
+#include "sim/core/standard.hpp"
+
 namespace sim::maelstrom::json {
 
 /// One JSON value without white space. Empty: the text is something else, or has more than 150 levels.

@@ -7,8 +7,8 @@
 #include <set>
 #include <unordered_map>
 
+#include "sim/core/parse_json.hpp"
 #include "sim/history/trial.hpp"
-#include "sim/scenario/json.hpp"
 #include "tools/programs/maelstrom/json_text.hpp"
 
 namespace sim::maelstrom {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "tools/programs/guest/plumbing.hpp"
 #include "tools/programs/maelstrom/json_text.hpp"
 

@@ -41,18 +41,18 @@ struct Config {
   std::uint32_t cpu_seconds = 5;
   std::uint32_t most_messages = 50'000;
   bool real_time = false;
-  bool exact_messages = false;
-  Duration stagger{};
-  Duration call_takes{};
-  bool diagnostics = true;
-  Ratio preemption{};
-  Ratio split_reads{};
-  Ratio joined_reads{};
+  bool exact_messages = true;
+  Duration stagger = 4_ms;
+  Duration call_takes{100};
+  bool diagnostics = false;
+  Ratio preemption = Ratio::percent(10);
+  Ratio split_reads = Ratio::percent(2);
+  Ratio joined_reads = Ratio::percent(5);
   bool complete_final_reads = true;
   std::string initial{};
-  bool each_function_succeeds = false;
+  bool each_function_succeeds = true;
   bool exact_elements = true;
-  Duration topology_within{};
+  Duration topology_within = kTopologyTime;
   bool own_files = false;
   SIM_DESCRIBE(Config, bin, args, env, topology, talks_to, availability, cpu_seconds, most_messages, real_time, exact_messages,
                stagger, call_takes, diagnostics, preemption, split_reads, joined_reads, complete_final_reads, initial,
@@ -62,6 +62,15 @@ struct Config {
   std::vector<std::string> programs() const { return {bin}; }
   guest::Command command() const;
 };
+
+/// For a lab about a protocol, and not about reading pipes or sharing state: nodes start at once, get whole lines, are never
+/// preempted, and may send further members.
+inline Config forgiving(Config config) {
+  config.exact_messages = false;
+  config.stagger = config.call_takes = config.topology_within = {};
+  config.preemption = config.split_reads = config.joined_reads = {};
+  return config;
+}
 
 /// The timer of a program.
 struct Wake {

@@ -24,7 +24,6 @@ using maelstrom::Load;
 /// What pipes and threads take in Maelstrom. Without any latency, a loop of messages would never let time pass.
 constexpr Duration kLeastLatency = 200_us;
 /// The mean time between the starts of two nodes.
-constexpr Duration kStagger = 4_ms;
 
 Duration of_seconds(double seconds) { return {static_cast<std::int64_t>(seconds * 1e6) * 1000}; }
 
@@ -57,7 +56,8 @@ class ScenarioWriter {
     }
     limit_ = of_seconds(o_.time_limit);
     // What nodes send at their start arrives before the first partition.
-    start_ = start.value_or(kStagger * static_cast<std::int64_t>(names_.size()) + 30_ms + of_seconds(o_.latency / 1000) * 4);
+    start_ = start.value_or(maelstrom::Config().stagger * static_cast<std::int64_t>(names_.size()) + 30_ms +
+                            of_seconds(o_.latency / 1000) * 4);
     patience_ = load_ == Load::lin_kv ? std::max(1_s, of_seconds(o_.latency / 100)) : 5_s;
     const Duration quiet = load_ == Load::kafka ? maelstrom::kCatchingUp
                            : converges(load_)   ? maelstrom::kConvergence
@@ -104,7 +104,7 @@ class ScenarioWriter {
     }
     if (o_.real_time) config.emplace_back("real_time", true);
     if (!o_.initial.empty()) config.emplace_back("initial", initial());
-    add_realism(config);
+    add_deviations(config);
     return Value::Map{
         {"name", "nodes"}, {"protocol", "maelstrom"}, {"nodes", list_of_texts(names_)}, {"config", std::move(config)}};
   }
@@ -117,29 +117,21 @@ class ScenarioWriter {
     return o_.initial;
   }
 
-  // The defaults of these settings are those of the scenarios of earlier releases, which must keep their runs.
-  void add_realism(Value::Map& config) {
+  void add_deviations(Value::Map& config) {
     const std::vector<std::string> optional{"preemption", "split-reads", "joined-reads", "complete-final-reads", "exact-elements"};
     std::set<std::string> without;
     for (const std::string& word : o_.without) without.insert(optional[one_of("--without", without_blanks(word), optional)]);
-    config.insert(config.end(), {{"exact_messages", true},
-                                 {"stagger", time_text(kStagger)},
-                                 {"call_takes", "100ns"},
-                                 {"diagnostics", false},
-                                 {"each_function_succeeds", true}});
-    if (!without.contains("preemption")) config.emplace_back("preemption", "10%");
-    if (!without.contains("split-reads")) config.emplace_back("split_reads", "2%");
-    if (!without.contains("joined-reads")) config.emplace_back("joined_reads", "5%");
+    if (without.contains("preemption")) config.emplace_back("preemption", "0%");
+    if (without.contains("split-reads")) config.emplace_back("split_reads", "0%");
+    if (without.contains("joined-reads")) config.emplace_back("joined_reads", "0%");
     if (without.contains("complete-final-reads")) config.emplace_back("complete_final_reads", false);
     if (without.contains("exact-elements")) config.emplace_back("exact_elements", false);
-    if (load_ == Load::broadcast) config.emplace_back("topology_within", time_text(maelstrom::kTopologyTime));
     if (o_.own_files) config.emplace_back("own_files", true);
   }
 
   static Value services() {
     const Value::List names(maelstrom::kServices.begin(), maelstrom::kServices.end());
-    return Value::Map{
-        {"name", "services"}, {"protocol", "maelstrom-service"}, {"nodes", names}, {"config", Value::Map{{"lww_creates", false}}}};
+    return Value::Map{{"name", "services"}, {"protocol", "maelstrom-service"}, {"nodes", names}};
   }
 
   // As in Maelstrom, clients have no latency: it would hide anomalies.

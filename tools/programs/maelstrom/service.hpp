@@ -21,7 +21,7 @@ namespace sim::maelstrom {
 inline constexpr std::array<std::string_view, 4> kServices{"lin-kv", "seq-kv", "lww-kv", "lin-tso"};
 
 struct ServiceConfig {
-  bool lww_creates = true;
+  bool lww_creates = false;
   SIM_DESCRIBE(ServiceConfig, lww_creates)
 };
 
@@ -49,7 +49,7 @@ struct Service {
   std::array<Replica, 2> replicas;
   std::vector<Undo> undo;                     ///< seq-kv: of the last changes, the oldest first
   std::map<std::string, std::uint64_t> seen;  ///< seq-kv: by sender, the number of changes in the state that it saw last
-  bool lww_creates = true;
+  bool lww_creates = false;
   SIM_DESCRIBE(Service, replicas, undo, seen, lww_creates)
   using Inbox = Accepts<Message>;
 

@@ -26,10 +26,9 @@ constexpr std::size_t kMaxQuotedBytes = 100;
 
 maelstrom::Config program_for(const Config& config) {
   maelstrom::Config out{.talks_to = config.dependencies()};
-  // These let runtimes such as .NET and the JVM start, and keep nodes that seed a generator with the time apart.
-  out.stagger = 4_ms;
-  out.call_takes = Duration{100};
-  out.diagnostics = false;
+  // The lessons promise whole lines, and let a message have further members.
+  out.exact_messages = false;
+  out.split_reads = out.joined_reads = {};
   out.own_files = true;
   out.preemption = config.preemption;
   return out;

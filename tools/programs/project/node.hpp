@@ -6,7 +6,7 @@
 //
 // A program with threads may answer before it has handled that message, out of order, or never. With `status_within`, the monitor
 // therefore also asks when a node without a leader has sent something, and when it has had no answer for a while. The labs' first
-// edition lacks that setting, and its seeds must keep their runs.
+// edition lacks that setting.
 #pragma once
 
 #include <cstdint>

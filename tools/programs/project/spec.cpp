@@ -1,7 +1,7 @@
 // The protocols `project`, `project-log` and `project-controller`, as the module that the labs of the course project name.
 #include "sim/check/spec.hpp"
 
-#include "tools/host/modules/module.hpp"
+#include "sim/modules/module.hpp"
 #include "tools/host/os/program_context.hpp"
 #include "tools/programs/maelstrom/spec.hpp"
 #include "tools/programs/project/broadcaster.hpp"

@@ -19,8 +19,6 @@
 
 namespace sim::guest {
 
-struct Thread;
-
 class OwnFiles {
  public:
   /// Also a folder or a symbolic link. It has nothing that differs between two runs.
@@ -72,9 +70,6 @@ class OwnFiles {
   Place open_file(const Caller& caller, int fd);
   /// A relative path begins at the descriptor `folder`. `follow` is about a link at its end.
   Place find(const Caller& caller, int folder, std::string_view path, bool follow);
-  /// The same for a thread of guest/former.hpp.
-  Place open_file(const Thread& t, int fd);
-  Place find(const Thread& t, int folder, std::string_view path, bool follow);
 
   // These return 0 or an errno.
 

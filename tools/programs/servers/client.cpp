@@ -4,8 +4,8 @@
 
 #include <csignal>
 
+#include "sim/core/parse_json.hpp"
 #include "sim/core/tree.hpp"
-#include "sim/scenario/json.hpp"
 #include "tools/programs/guest/plumbing.hpp"
 
 namespace sim::servers {

@@ -12,7 +12,7 @@
 #include <set>
 
 #include "sim/check/config.hpp"
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "tools/programs/http/request.hpp"
 #include "tools/programs/ptrace/time.hpp"
 #include "tools/programs/servers/container.hpp"

@@ -18,9 +18,8 @@ inline constexpr const char* kShell = "/bin/sh";
 enum class OnExit : std::uint8_t { violation, restart, done, restart_on_failure };
 SIM_DESCRIBE_ENUM(OnExit, violation, restart, done, restart_on_failure)
 
-/// `plain` is that of release 0.4, which stored runs have.
-enum class Behaviour : std::uint8_t { plain, linux_host, docker };
-SIM_DESCRIBE_ENUM(Behaviour, plain, linux_host, docker)
+enum class Behaviour : std::uint8_t { linux_host, docker };
+SIM_DESCRIBE_ENUM(Behaviour, linux_host, docker)
 
 enum class FileSystem : std::uint8_t { ext4, posix };
 SIM_DESCRIBE_ENUM(FileSystem, ext4, posix)
@@ -75,7 +74,7 @@ struct Config {
   bool test_cases = false;
   Reuse reuse = Reuse::nothing;
   std::vector<std::string> discovers{};
-  Behaviour behaviour = Behaviour::plain;
+  Behaviour behaviour = Behaviour::linux_host;
   // The rest is for Behaviour::docker.
   Duration health_interval{};
   Duration health_timeout{};

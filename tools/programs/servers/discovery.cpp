@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "sim/core/ascii.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/core/tree.hpp"
-#include "sim/scenario/json.hpp"
 
 namespace sim::servers {
 

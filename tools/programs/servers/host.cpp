@@ -87,7 +87,7 @@ void Host::start(Ctx& ctx) {
     harm_ = {"a fault had taken it down " + std::exchange(state.last_crash, {})};
     keep(ctx, std::move(state));
   }
-  if (has_own_kernel()) take(ctx, guest::event::Abortive{});
+  if (is_server()) take(ctx, guest::event::Abortive{});
   if (config_.is_docker()) join_bridge(ctx);
   environment_ = make_environment(ctx);
   if (config_.has_image() && !image_layer_of(config_)) return give_up(ctx, "lacks its image " + config_.image);
@@ -130,7 +130,7 @@ guest::order::Boot Host::boot_order_alone(Ctx& ctx) const {
       .address = {address_of(ctx.self())},
       .follows_posix = config_.file_system == FileSystem::posix,
       .has_sdk = config_.assertions,
-      .has_own_kernel = has_own_kernel()};
+      .has_own_kernel = is_server()};
   for (const auto& [id, system] : named_nodes(ctx, roster_)) {
     if (system.empty()) continue;
     const Config config = config_in(roster_.settings.at(system));

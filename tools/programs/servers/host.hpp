@@ -242,7 +242,6 @@ class Host {
     bool owes_answer = false;  ///< to a request of the workload `http`
   };
 
-  bool has_own_kernel() const { return is_server() && config_.behaviour != Behaviour::plain; }
   void take_context(const Ctx& ctx);
   guest::order::Boot boot_order(Ctx& ctx) const;
   std::map<std::string, std::string> cluster_variables(const Ctx& ctx) const;

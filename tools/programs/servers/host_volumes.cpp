@@ -47,12 +47,7 @@ std::string Host::volume_orders(Ctx& ctx, PersistentState& state) const {
 void Host::take(Ctx& ctx, kernel::shared::Changes changes) const {
   const std::vector<NodeId> sharers = ctx.saved<Mail>().to;
   for (const NodeId id : sharers) {
-    if (id == ctx.self()) continue;
-    if (config_.behaviour == Behaviour::plain) {
-      ctx.send_at_once(id, VolumeChanged{});
-    } else {
-      ctx.tell(own_kernel::Direct{.to = id, .what = ctx.share(VolumeChanged{})});
-    }
+    if (id != ctx.self()) ctx.tell(own_kernel::Direct{.to = id, .what = ctx.share(VolumeChanged{})});
   }
   ctx.tell(Mail{.to = sharers, .bytes = guest::wire::encode(guest::Order(std::move(changes))), .letters_done = letters_done});
   auto state = ctx.saved<PersistentState>();

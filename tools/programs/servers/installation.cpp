@@ -196,7 +196,7 @@ const Installation* installation_of(const Recipe& recipe, const std::shared_ptr<
   static std::mutex mutex;
   static auto& entries = *new std::map<std::string, Entry>;  // never destroyed: one thread may exit while others run
   std::unique_lock lock(mutex);
-  Entry& entry = entries[guest::wire::encode(recipe) + guest::wire::encode(context->former_machine)];
+  Entry& entry = entries[guest::wire::encode(recipe)];
   lock.unlock();
   if (!context->halts_programs) std::call_once(entry.once, [&] { entry.installation = install(recipe, context); });
   return entry.installation ? &*entry.installation : nullptr;

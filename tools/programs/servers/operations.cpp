@@ -167,7 +167,6 @@ std::string Operations::begin(Ctx& ctx, bool must_read) {
   } else if (load_ == Load::unique_ids) {
     begin_call(ctx, "generate", {});
   } else if (load_ == Load::list_append) {
-    if (!must_read) generator.draw_is_read();  // stored runs have this draw
     begin_call(ctx, "txn", workloads::micro_operations(generator.draw_transaction(kLongestTransaction)));
   } else {
     const Operation operation = must_read ? generator.draw_read() : generator.draw_operation();

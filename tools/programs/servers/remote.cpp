@@ -79,8 +79,7 @@ class RemoteMachine final : public guest::Guest {
                                                                 .core = core_.settle(),
                                                                 .spins = std::exchange(spins_, {}),
                                                                 .orders = std::string(input),
-                                                                .logs_calls = logs_calls_,
-                                                                .former = context_->former_machine});
+                                                                .logs_calls = logs_calls_});
     std::optional<guest::Step> answer = ask(request);
     if (!answer) failure_ = "cannot be simulated any further: its machine has ended. Was it killed, or out of memory?";
     if (!answer) return {.end = failure_, .unsupported = true};

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <array>
 
+#include "sim/core/parse_json.hpp"
 #include "sim/core/tree.hpp"
 #include "sim/core/utf8.hpp"
-#include "sim/scenario/json.hpp"
 
 namespace sim::servers::sdk {
 

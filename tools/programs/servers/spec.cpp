@@ -127,7 +127,7 @@ check::SystemInfo servers() {
   spec.config<Config>(
       {{"behaviour",
         "linux-host: kills and pauses look to other nodes as on Linux. docker: the node is also a container, with Docker's names, "
-        "addresses, health checks and restarts. plain: neither"},
+        "addresses, health checks and restarts"},
        {"command", "the shell command that runs the server, in the foreground. The command line must allow it: `--allow /bin/sh`"},
        {"setup", "a shell command that runs before it, once for each fresh disk. What it writes is durable"},
        {"reuse", "what runs only once for all seeds, which then start from the disk that it has left"},

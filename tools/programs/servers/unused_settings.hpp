@@ -1,5 +1,5 @@
-// Settings that have no effect on a server. They are listed as not checked and not refused, since released scenarios and calls
-// have them.
+// Settings that have no effect on a server. They are listed as not checked and not refused, since a scenario may share its settings
+// between systems, or upgrade them.
 #pragma once
 
 #include "tools/programs/servers/config.hpp"

@@ -38,7 +38,7 @@ class Supply {
   virtual bool draw_values(Ctx& ctx, Operation& change) = 0;
 };
 
-/// A seed keeps its run only while each kind of client keeps these names.
+/// The names of the random streams.
 struct Streams {
   Purpose is_read;
   Purpose change;

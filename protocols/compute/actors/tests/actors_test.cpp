@@ -3,7 +3,7 @@
 
 #include "protocols/compute/actors/claims.hpp"
 #include "protocols/compute/actors/spec.hpp"
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/scenario/run.hpp"
 #include "tests/unit/catch.hpp"
 

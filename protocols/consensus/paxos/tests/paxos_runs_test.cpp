@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "protocols/consensus/paxos/node.hpp"
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/scenario/run.hpp"
 #include "tests/unit/catalog_support.hpp"
 #include "tests/unit/catch.hpp"

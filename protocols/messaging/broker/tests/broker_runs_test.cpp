@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "protocols/messaging/broker/consumer.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/core/tree.hpp"
-#include "sim/scenario/json.hpp"
 #include "sim/scenario/run.hpp"
 #include "tests/unit/catalog_support.hpp"
 #include "tests/unit/catch.hpp"

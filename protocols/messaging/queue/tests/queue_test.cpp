@@ -288,9 +288,8 @@ TEST_CASE("queue: the delay of a message replaces that of the queue, but not in 
   }
 }
 
-TEST_CASE("queue: the quotas of messages in flight are 120,000, and 20,000 in a FIFO queue", "[queue]") {
+TEST_CASE("queue: the quota of messages in flight is 120,000", "[queue]") {
   CHECK(Config{}.in_flight_limit() == 120'000);
-  CHECK(Config{.fifo = true}.in_flight_limit() == 20'000);
   Queue q{Config{.max_in_flight = 2}};
   for (std::int64_t body = 0; body < 5; ++body) q.send(body);
   CHECK(q.receive(10).size() == 2);
@@ -300,7 +299,7 @@ TEST_CASE("queue: the quotas of messages in flight are 120,000, and 20,000 in a 
 }
 
 TEST_CASE("queue: a FIFO queue can have the 120,000 messages in flight that SQS allows", "[queue]") {
-  const Config config{.fifo = true, .max_in_flight = 120'000};
+  const Config config{.fifo = true};
   CHECK(config.wrong().empty());
   Queue q{config};
   for (std::uint32_t group = 1; group <= 120'001; ++group) q.send(group, group);

@@ -8,7 +8,7 @@
 #include "protocols/parts/admission/immutable.hpp"
 #include "protocols/parts/admission/steps.hpp"
 #include "protocols/parts/admission/types.hpp"
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "tests/support/real_data.hpp"
 #include "tests/unit/catch.hpp"
 

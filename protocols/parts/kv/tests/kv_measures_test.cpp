@@ -2,7 +2,7 @@
 #include <optional>
 
 #include "protocols/parts/kv/measures.hpp"
-#include "sim/scenario/json.hpp"
+#include "sim/core/parse_json.hpp"
 #include "sim/scenario/registry.hpp"
 #include "sim/scenario/run.hpp"
 #include "sim/scenario/scenario.hpp"

@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <string>
 
+#include "sim/core/parse_json.hpp"
 #include "sim/node/fixture.hpp"
-#include "sim/scenario/json.hpp"
 #include "sim/scenario/run.hpp"
 #include "tests/unit/catalog_support.hpp"
 #include "tests/unit/catch.hpp"

@@ -103,7 +103,7 @@ bool trap_cpuid(bool traps);
 void try_query(Query query);
 
 /// What a thread must call after each exec, so that the queries trap. The first word is the number of the call.
-std::vector<std::array<long, 3>> calls_after_exec(bool traps_cpuid);
+std::vector<std::array<long, 3>> calls_after_exec();
 
 /// What stands in for a query that does not trap: an instruction of the same length, which does.
 struct Patch {
@@ -132,7 +132,6 @@ std::optional<Query> query_at(std::string_view code);
 
 struct Answers {
   std::function<std::uint64_t()> read_counter{};  ///< in nanoseconds
-  bool shows_real_processor = false;              ///< if not, it shows the simulated one, which is the same on all machines
 };
 
 /// Carries out the query with which `code` begins.

@@ -17,7 +17,6 @@ namespace {
 
 using cli::brief;
 using cli::count;
-using cli::grouped;
 
 constexpr std::size_t kMostRows = 8;
 

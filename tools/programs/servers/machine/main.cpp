@@ -56,8 +56,7 @@ void serve(std::uint64_t seed, std::uint32_t cpu_seconds) {
                    .shares_files = !mounts.shared.empty(),
                    .logs_calls = request->logs_calls,
                    .relays_channels = boot.has_own_kernel,
-                   .docker = boot.docker,
-                   .former = request->former},
+                   .docker = boot.docker},
                   boot, mounts);
   machine.on_partial_reply = [](const guest::StepReply& part) {
     if (reply(part)) wire::receive_frame(STDIN_FILENO);

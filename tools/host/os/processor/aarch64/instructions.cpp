@@ -105,7 +105,7 @@ void try_query(Query query) {
 }
 
 // Linux has the trap since 6.12, and exec ends it. The keys that sign return addresses are random.
-std::vector<std::array<long, 3>> calls_after_exec(bool /*traps_cpuid*/) {
+std::vector<std::array<long, 3>> calls_after_exec() {
   constexpr long kSetEnabledKeys = 60;  // PR_PAC_SET_ENABLED_KEYS, which the headers of Linux 5.12 lack
   constexpr long kAllAddressKeys = 15;
   return {{SYS_prctl, PR_SET_TSC, PR_TSC_SIGSEGV}, {SYS_prctl, kSetEnabledKeys, kAllAddressKeys}};

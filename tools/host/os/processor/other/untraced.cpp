@@ -20,7 +20,7 @@ bool must_not_be_stepped(std::string_view) { return true; }
 std::vector<std::uint64_t> ends_of_atomic_sequence(std::string_view, std::uint64_t) { return {}; }
 bool trap_cpuid(bool) { return false; }
 void try_query(Query) {}
-std::vector<std::array<long, 3>> calls_after_exec(bool) { return {}; }
+std::vector<std::array<long, 3>> calls_after_exec() { return {}; }
 std::vector<Patch> patches_by_bytes(std::string_view) { return {}; }
 bool has_decoder() { return false; }
 Decoded decode_until(std::string_view, std::size_t) { return Decoded::unknown; }

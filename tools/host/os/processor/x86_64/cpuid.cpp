@@ -120,15 +120,6 @@ CpuidWords simulated_cpuid(unsigned leaf, unsigned subleaf) {
   }
 }
 
-CpuidWords masked_cpuid(unsigned leaf, unsigned subleaf) {
-  CpuidWords words = real_cpuid(leaf, subleaf);
-  if (leaf == features) words.ebx &= 0x00ffffffU;  // the id of the core
-  if (leaf == features) words.ecx &= ~static_cast<unsigned>(bit_RDRND);
-  if (leaf == more_features) words.ebx &= ~static_cast<unsigned>(bit_RDSEED);
-  if (leaf == topology || leaf == newer_topology) words.edx = 0;
-  return words;
-}
-
 bool has_simulated_features() {
   const auto has = [](Leaf leaf, CpuidWords wanted) {
     const CpuidWords words = offered(leaf, wanted);

@@ -58,10 +58,7 @@ void try_query(Query query) {
 }
 
 // The trap of the counter lasts across exec.
-std::vector<std::array<long, 3>> calls_after_exec(bool traps_cpuid) {
-  if (!traps_cpuid) return {};
-  return {{SYS_arch_prctl, ARCH_SET_CPUID, 0}};
-}
+std::vector<std::array<long, 3>> calls_after_exec() { return {{SYS_arch_prctl, ARCH_SET_CPUID, 0}}; }
 
 // The first byte of all three is that of a third of all instructions, so the search goes by the last.
 std::vector<Patch> patches_by_bytes(std::string_view code) {
@@ -92,8 +89,7 @@ void emulate(std::string_view code, const Answers& answers, Registers& registers
   assert(encoding != nullptr);
   registers[RIP] += encoding->original.size();
   if (encoding == &kCpuid) {
-    const auto ask = answers.shows_real_processor ? masked_cpuid : simulated_cpuid;
-    const CpuidWords words = ask(static_cast<unsigned>(registers[RAX]), static_cast<unsigned>(registers[RCX]));
+    const CpuidWords words = simulated_cpuid(static_cast<unsigned>(registers[RAX]), static_cast<unsigned>(registers[RCX]));
     registers[RAX] = words.eax;
     registers[RBX] = words.ebx;
     registers[RCX] = words.ecx;

@@ -16,7 +16,5 @@ struct CpuidWords {
 
 /// The processor that programs see on every machine.
 CpuidWords simulated_cpuid(unsigned leaf, unsigned subleaf);
-/// This machine's, but without rdrand and rdseed, and always on the same core.
-CpuidWords masked_cpuid(unsigned leaf, unsigned subleaf);
 
 }  // namespace sim::processor

@@ -1,4 +1,0 @@
-// The name under which releases offer parse_json().
-#pragma once
-
-#include "sim/core/parse_json.hpp"
