@@ -126,7 +126,7 @@ class Spec : public detail::SpecBase {
   /// A claim that must hold after every event at a member. It is a copyable callable (const Cluster<N>&, NodeId changed) that
   /// returns a Violation. It may keep memory of earlier events. `when` makes runs faster: after<&Node::term>() or every(100_ms),
   /// if nothing else can change the answer.
-  template <class Claim>
+  template <class Claim>  // NOLINTNEXTLINE(performance-unnecessary-value-param): a function must decay to a pointer
   Spec& always(std::string_view name, std::string_view doc, Claim claim, const Occasion& when = {}) {
     static_assert(!std::same_as<std::invoke_result_t<Claim&, const Cluster<N>&, NodeId>, bool>,
                   "an always claim returns a sim::check::Violation: {} if it holds, or a sentence about what is wrong");
@@ -156,7 +156,7 @@ class Spec : public detail::SpecBase {
   }
   /// A claim that at least one seed of a sweep must reach. It is a callable (const Cluster<N>&, NodeId changed) that returns true
   /// when it is reached.
-  template <class Claim>
+  template <class Claim>  // NOLINTNEXTLINE(performance-unnecessary-value-param): a function must decay to a pointer
   Spec& sometimes(std::string_view name, std::string_view doc, Claim claim, const Occasion& when = {}) {
     add_claim(name, ClaimKind::sometimes, doc, {}, new Model<Claim>(claim), when);
     return *this;
@@ -169,7 +169,7 @@ class Spec : public detail::SpecBase {
   /// Liveness: after faults stop, the claim must become true `within` exactly that time. It is a callable as for always(), or one
   /// that returns bool or a Finding (typed_claim.hpp). It is not called after every event. If it has a member
   /// see(const Cluster<N>&, NodeId changed), that is called after each.
-  template <class Claim>
+  template <class Claim>  // NOLINTNEXTLINE(performance-unnecessary-value-param): a function must decay to a pointer
   Spec& eventually(std::string_view name, std::string_view doc, Claim claim, Duration within) {
     constexpr bool sees = requires(const Cluster<N>& cluster, NodeId id) { claim.see(cluster, id); };
     constexpr bool is_typed = std::same_as<std::invoke_result_t<Claim&, const Cluster<N>&, NodeId>, verdicts::Finding>;
