@@ -89,7 +89,7 @@ mkdir labs
 cp -R "$root/labs/two-leaders" labs
 cp labs/two-leaders/3-run.json labs/two-leaders/1-run.json
 cp labs/two-leaders/3-run.json labs/two-leaders/2-run.json
-expect 0 ' 5 of 8 points' grade two-leaders --labs labs
-expect 0 ' 2 of 8 points' grade released --labs labs
+expect 0 ' 5 of 8 points' grade two-leaders --labs labs --edition 1
+expect 0 ' 2 of 8 points' grade released --labs labs --edition 1
 cd two-leaders
 expect 0 'One vote too many solved' check 2 --labs ../labs

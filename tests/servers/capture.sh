@@ -53,6 +53,9 @@ http() {
     fail "the time or the label is wrong: $(cat first)"
 
   exits 0 "$SIMULATE" run s.json --allow /bin/sh --bundle short.json
+  exits 0 "$SIMULATE" export short.json --stored --to jsonl
+  says out '"label":"POST /orders"'
+  never_says out '"data":' # a bundle gets shared
   exits 2 "$SIMULATE" export short.json --stored --to pcap --out short.pcapng
   says err 'lacks the bytes of its packets'
   exits 0 "$SIMULATE" run s.json --allow /bin/sh --set stored_packets=bytes --bundle whole.json

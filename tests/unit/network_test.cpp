@@ -337,3 +337,18 @@ TEST_CASE("a copy of a network goes its own way", "[network]") {
   b.calm_all();
   CHECK(digest_of(a) == digest_of(Network(a)));
 }
+
+TEST_CASE("the nodes inside two processes have the link of those processes", "[network]") {
+  constexpr NodeId kInA{3};
+  constexpr NodeId kInB{4};
+  Network network(1, Link{});
+  const Link bad{.latency = Latency::fixed(70_ms), .loss = Ratio::percent(30)};
+  network.set_link(kA, kB, bad);
+  for (const auto& [inner, process] : {std::pair(kInA, kA), std::pair(kInB, kB)}) {
+    network.put_node(inner, network.host_of(process));
+    network.put_into_process(inner, process);
+  }
+  CHECK(network.link(kInA, kInB) == bad);
+  CHECK(network.link(kInB, kInA) == Link{});
+  CHECK(network.link(kInA, kC) == Link{});
+}

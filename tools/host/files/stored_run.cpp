@@ -184,7 +184,7 @@ Value StoredRun::to_value() const {
 Result<std::string> StoredRun::trace() const {
   auto text = unpacked_text(packed, 2 * kMostStoredText);
   if (!text) return Error{"/run/trace", text.error().what};
-  return exports::valid(*text);  // releases up to 0.3.0 stored the bytes of a program's output as they were
+  return exports::valid(*text);  // a program's output may have been stored as it was
 }
 
 }  // namespace sim::cli
