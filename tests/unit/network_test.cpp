@@ -78,6 +78,7 @@ Counted count(Network& network, NodeId from, NodeId to, std::uint64_t messages =
 std::vector<Duration> latencies(const Latency& latency, std::size_t n) {
   Rng rng(3, "latency", 0);
   std::vector<Duration> out;
+  out.reserve(n);
   for (std::size_t i = 0; i < n; ++i) out.push_back(latency.sample(rng));
   return out;
 }
@@ -266,6 +267,7 @@ TEST_CASE("the same message does the same thing every time it is asked for", "[n
   link.loss = Ratio::percent(30);
   Network network(1, link);
   std::vector<Route> forwards;
+  forwards.reserve(200);
   for (std::uint64_t n = 0; n < 200; ++n) forwards.push_back(network.route(kA, kB, n, Time{}, 0));
   for (std::uint64_t n = 200; n-- > 0;) {
     const Route again = network.route(kA, kB, n, Time{}, 0);
@@ -284,7 +286,7 @@ TEST_CASE("links, directions, messages and seeds have draws of their own", "[net
       }
     }
   }
-  CHECK(seen.size() == 2 * 9 * 20);
+  CHECK(seen.size() == 2UZ * 9 * 20);
 }
 
 TEST_CASE("an override holds for one direction of one link and can be replaced", "[network]") {
