@@ -54,6 +54,8 @@ def result(simulate, name, seed, nemesis, given_up):
     code, claim = run(simulate, scenario, seed)
     if code == 0:
         return "holds"
+    if code == 2 and scenario.get("quiet") == scenario["duration"]:
+        return "explained"  # it has no time for faults, so a nemesis is refused
     if code in (1, 3) and "run.ends" not in claim:
         if scenario.get("expect", "").startswith("violation") or claim == "clients.steps" or (name, claim, code) in given_up:
             return "explained"
