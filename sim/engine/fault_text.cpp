@@ -206,12 +206,12 @@ std::string effect_text(const InjectedFault& planned, const std::vector<NodeId>&
 }
 
 std::string outlasted_end_text(const InjectedFault& planned, const Directory& directory, const Step& step) {
-  std::vector<NodeId> mended = planned.hit;
-  std::erase_if(mended, [&](NodeId id) { return std::ranges::contains(planned.outlasting, id); });
+  std::vector<NodeId> recovered = planned.hit;
+  std::erase_if(recovered, [&](NodeId id) { return std::ranges::contains(planned.outlasting, id); });
   const std::string kind = enum_name(planned.fault.kind);
   const Hold how = hold_of(planned.fault.kind);
   const char* const state = how == Hold::down ? "down" : how == Hold::paused ? "paused" : "twinned";
-  return (mended.empty() ? "the " + kind + " ends" : effect_text(planned, mended, directory, step)) + ", but " +
+  return (recovered.empty() ? "the " + kind + " ends" : effect_text(planned, recovered, directory, step)) + ", but " +
          names_text(planned.outlasting, directory) + (planned.outlasting.size() == 1 ? " stays " : " stay ") + state;
 }
 

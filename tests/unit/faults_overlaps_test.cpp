@@ -20,12 +20,12 @@ struct StatedFault {
 /// Whether a fault of one of these kinds has begun at the node, has not ended, and has not been undone by `repair`.
 bool is_covered(const std::vector<StatedFault>& all, NodeId node, Duration now, std::initializer_list<FaultKind> kinds,
                 FaultKind repair) {
-  return std::ranges::any_of(all, [&](const StatedFault& it) {
+  return std::ranges::any_of(all, [&](const StatedFault& stated) {
     const auto repairs = [&](const StatedFault& later) {
-      return later.kind == repair && std::ranges::contains(later.nodes, node) && it.from < later.from && later.from < now;
+      return later.kind == repair && std::ranges::contains(later.nodes, node) && stated.from < later.from && later.from < now;
     };
-    return std::ranges::contains(kinds, it.kind) && std::ranges::contains(it.nodes, node) && it.from < now && now < it.until &&
-           std::ranges::none_of(all, repairs);
+    return std::ranges::contains(kinds, stated.kind) && std::ranges::contains(stated.nodes, node) && stated.from < now &&
+           now < stated.until && std::ranges::none_of(all, repairs);
   });
 }
 
@@ -35,14 +35,14 @@ std::vector<StatedFault> random_faults(std::uint64_t seed) {
   constexpr std::array kKinds{crash, crash, kill, stop, pause, pause, restart, resume};
   Rng rng(seed, "overlaps", 0);
   std::vector<StatedFault> out(1 + rng.below(8));
-  for (std::int64_t i = 0; StatedFault& it : out) {
-    it.kind = kKinds[rng.below(kKinds.size())];
+  for (std::int64_t i = 0; StatedFault& stated : out) {
+    stated.kind = kKinds[rng.below(kKinds.size())];
     const std::uint64_t chosen = 1 + rng.below(7);
     for (const NodeId node : {kA, kB, kC}) {
-      if ((chosen >> index(node) & 1U) != 0) it.nodes.push_back(node);
+      if ((chosen >> index(node) & 1U) != 0) stated.nodes.push_back(node);
     }
-    it.from = 20_ms * static_cast<std::int64_t>(rng.below(6)) + 1_ms * ++i;
-    it.until = it.from + 20_ms * static_cast<std::int64_t>(rng.below(6)) + 10_ms;
+    stated.from = 20_ms * static_cast<std::int64_t>(rng.below(6)) + 1_ms * ++i;
+    stated.until = stated.from + 20_ms * static_cast<std::int64_t>(rng.below(6)) + 10_ms;
   }
   return out;
 }
@@ -55,11 +55,12 @@ TEST_CASE("overlapping faults keep a node down or paused exactly as a plain mode
   for (std::uint64_t seed = 1; seed <= 2000; ++seed) {
     const std::vector<StatedFault> faults = random_faults(seed);
     World world = world_of({actor({}), actor({}), actor({})});
-    std::string stated;
-    for (const StatedFault& it : faults) {
-      stated += enum_name(it.kind) + " " + to_json(it.nodes) + " " + to_text(it.from) + " to " + to_text(it.until) + "\n";
-      const std::uint32_t number = world.schedule(at(it.from), fault(it.kind, it.nodes));
-      if (it.kind != restart && it.kind != resume) world.schedule_end(at(it.until), number);
+    std::string listing;
+    for (const StatedFault& stated : faults) {
+      listing +=
+          enum_name(stated.kind) + " " + to_json(stated.nodes) + " " + to_text(stated.from) + " to " + to_text(stated.until) + "\n";
+      const std::uint32_t number = world.schedule(at(stated.from), fault(stated.kind, stated.nodes));
+      if (stated.kind != restart && stated.kind != resume) world.schedule_end(at(stated.until), number);
     }
     for (Duration now = 500_us; now < 240_ms; now = now + 1_ms) {
       run_until(world, now);
@@ -69,7 +70,7 @@ TEST_CASE("overlapping faults keep a node down or paused exactly as a plain mode
         // A node whose start a pause delays is not up yet.
         if (world.paused(node) != is_paused || (!is_paused && world.up(node) == is_down))
           FAIL("seed " << seed << ", node " << index(node) << " at " << to_text(now) << ": up " << world.up(node) << "\n"
-                       << stated);
+                       << listing);
       }
       if (world.last().fault_ends && fault_text(world, world.last()).contains("stays")) ++outlasted;
     }
