@@ -27,8 +27,9 @@ void upgrade_scenario(Value& scenario) {
       if (is_plain(system)) tree::erase(system, "config/behaviour");
     }
   }
+}
 
-  // The size of a cluster for manifests.
+void upgrade_manifest_fields(Value& scenario) {
   if (tree::has(scenario, "machines") && !tree::has(scenario, "nodes")) {
     tree::put(scenario, "nodes", Value(tree::at(scenario, "machines")));
     tree::erase(scenario, "machines");

@@ -45,10 +45,10 @@ exits 0 sh -c "$(shown no-pre-stop)"
 says out '[1-9][0-9]* of [0-9]* failed: '
 
 # On a cluster whose size is stated, the deadlock is an error. Its fix lets the rollout go on to the next finding, which is known.
-drills 1 web.yaml --trial rollout --set machines=3 --jobs 3
+drills 1 web.yaml --trial rollout --set nodes=3 --jobs 3
 found error rollout-no-room podAntiAffinity 'strategy.rollingUpdate.maxUnavailable: 1$'
 cp out three.json
-drills 1 web.yaml --trial rollout --set machines=3 --jobs 1
+drills 1 web.yaml --trial rollout --set nodes=3 --jobs 1
 same_bytes out three.json || fail "the report depends on the threads"
 drills 0 web-cured.yaml
 rules
@@ -81,7 +81,7 @@ large='images=[{"workload": "deployment/web", "memory": 200000000}]'
 spoilt '' start error out-of-memory limits.memory 'resources.limits.memory: 512Mi' --set "$large"
 spoilt '' start error crash-loop image '?' --set 'images=[{"workload": "deployment/web", "crash_after": "3s"}]'
 spoilt '' start error never-ready image '?' --set 'images=[{"workload": "deployment/web", "exists": false}]'
-spoilt '' start error unschedulable resources.requests '?' --set 'machines={"count": 3, "cpu": "400m"}'
+spoilt '' start error unschedulable resources.requests '?' --set 'nodes={"count": 3, "cpu": "400m"}'
 # No preStop hook outlasts this lag, so none may be suggested.
 spoilt '' rollout warning no-pre-stop lifecycle.preStop '?' --set systems.0.config.endpoint_lag=50s
 

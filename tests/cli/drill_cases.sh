@@ -23,7 +23,7 @@ rules
 # ---- Volumes
 drills 1 claim-rolling.yaml --trial rollout
 found error rollout-volume-deadlock spec.strategy 'strategy.type: Recreate [^;]*$'
-drills 1 claim-one-pod.yaml --trial rollout --set machines=6
+drills 1 claim-one-pod.yaml --trial rollout --set nodes=6
 found error rollout-volume-deadlock spec.strategy 'strategy.type: Recreate [^;]*$'
 drills 0 claim-recreate.yaml --trial rollout --trial drain
 rules single-replica
@@ -75,7 +75,7 @@ drills 1 two.yaml --trial drain
 found error budgets-overlap spec.selector '?'
 drills 0 six-spread.yaml --trial drain
 rules
-drills 1 six-spread.yaml --trial drain --set machines=3
+drills 1 six-spread.yaml --trial drain --set nodes=3
 rules drain-unfinished
 found error drain-unfinished topologySpreadConstraints '?'
 
@@ -162,7 +162,7 @@ sed 's|^      containers:|      volumes: [{name: data, hostPath: {path: /data}}]
 drills 0 host-path.yaml --trial drain
 found warning single-replica spec.replicas '?'
 sed 's|^      containers:|      nodeSelector: {topology.kubernetes.io/zone: a}\n&|' may-scale.yaml >one-zone.yaml
-drills 0 one-zone.yaml --trial drain --set machines=6
+drills 0 one-zone.yaml --trial drain --set nodes=6
 found warning single-replica spec.replicas '?'
 is '.findings[0].question | test("Tried without success")'
 # The other containers of a pod sleep too.

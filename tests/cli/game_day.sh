@@ -179,6 +179,6 @@ is '.remarks | any(test("answers 2 requests a second"))'
 
 # ---- The former names give the same runs.
 digest_of() { "$SIMULATE" run "$cases/good.yaml" --set load=1 --json "$@" | digest_in; }
-same_text "$(digest_of --set trial=roll-out --set machines=4)" "$(digest_of --set trial=rollout --set nodes=4)" || fail "roll-out and rollout differ"
+same_text "$(digest_of --set trial=roll-out --set nodes=4)" "$(digest_of --set trial=rollout --set nodes=4)" || fail "roll-out and rollout differ"
 same_text "$(digest_of --set trial=machine-loss:m2)" "$(digest_of --set trial=node-loss:m2)" || fail "machine-loss and node-loss differ"
 echo "six trials and their twins, the default cluster, and assumptions"

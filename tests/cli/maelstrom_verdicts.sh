@@ -141,3 +141,17 @@ says out 'has not answered topology within 5s'
 agreed 0 broadcast slow:topology:4
 agreed 0 unique-ids none --node-count 2 --time-limit 3 --nemesis partition --without split-reads --concurrency 1
 says out 'not checked a further fault at a random time .*left out, because'
+
+# ---- Clients of a written scenario that nothing stops are judged at the end of the run, without the operations that it cuts off.
+cat >declines <<END
+#!/bin/sh
+exec "$nodes/shell_node.sh" 'echo "{\"src\":\${dest%%,*},\"dest\":\${src%%,*},\"body\":{\"type\":\"error\",\"code\":10,\"in_reply_to\":\$number}}"; continue'
+END
+chmod +x declines
+cat >endless.json <<END
+{"duration": "1s", "quiet": "0s", "network": {"latency": "30ms"}, "clients": [{"count": 2, "workload": "unique-ids"}],
+ "systems": [{"protocol": "maelstrom", "nodes": 1, "config": {"bin": "$nodes/shell_node.sh", "availability": "100%"}}]}
+END
+exits 0 "$SIMULATE" run endless.json --allow "$nodes/shell_node.sh"
+exits 1 "$SIMULATE" run endless.json --set systems.0.config.bin=./declines --allow ./declines
+says out 'maelstrom.available'

@@ -54,7 +54,9 @@ exits 0 "$SIMULATE" run scenario.json --json
 is "$workload | .first_ready_ms > 20000 and .rested_ms > 160000 and .failed == 0"
 is '.measures["kubernetes.workloads"]["statefulset/store"] | .rested_ms < 100000 and .requests > 100'
 is '.remarks | any(test("4 nodes of 2 cores")) and any(test("5 requests a second to web$"))'
-for wrong in 'machines=0 /nodes' 'load={"wbe":1} mean "web"' 'trial=rolout mean "rollout"' 'images=1 a list' 'traces=no.json no.json'; do
+exits 0 "$SIMULATE" run scenario.json --set nodes.count=5 --json
+is '.remarks | any(test("5 nodes of 2 cores"))'
+for wrong in 'nodes=0 /nodes' 'load={"wbe":1} mean "web"' 'trial=rolout mean "rollout"' 'images=1 a list' 'traces=no.json no.json'; do
   exits 2 "$SIMULATE" run "$web" --set "${wrong%% *}"
   says err "${wrong#* }"
 done
@@ -127,7 +129,7 @@ secret() { printf -- '---\napiVersion: v1\nkind: Secret\nmetadata: {name: s, ann
 } >secret.yaml
 # A cluster that is too small fails a claim, and so the report has the command that repeats the run.
 # shellcheck disable=SC2002 # only a pipe cannot be read again
-cat secret.yaml | exits_reading 1 "$SIMULATE" run - --set machines=2 --verbose --trace trace.jsonl --bundle secret.json
+cat secret.yaml | exits_reading 1 "$SIMULATE" run - --set nodes=2 --verbose --trace trace.jsonl --bundle secret.json
 cat "$scratch/out" "$scratch/err" >all
 grep -q '^reproduce' all || fail "no command in $(tail all)"
 grep -q 'not simulated: 2 Secret' all || fail "the Secrets are not listed"

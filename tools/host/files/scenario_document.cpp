@@ -22,8 +22,7 @@ namespace sim::cli {
 namespace {
 
 /// The fields that say how manifests become a scenario. The tool takes them out.
-constexpr std::array<std::string_view, 8> kManifestFields{"manifests", "images", "traces",  "nodes",
-                                                          "machines",  "load",   "actions", "trial"};
+constexpr std::array<std::string_view, 7> kManifestFields{"manifests", "images", "traces", "nodes", "load", "actions", "trial"};
 
 std::string_view field_set_by(std::string_view assignment) {
   if (assignment.starts_with('/')) assignment.remove_prefix(1);
@@ -135,8 +134,9 @@ Converted scenario_document_with(std::vector<TextFile>& files, const std::string
     call.folder = std::filesystem::path(located(path)).parent_path().string();
   }
   const NamedFiles beside{call.folder};
-  apply_early_sets(out, sets);
   migration::upgrade_scenario(out.scenario);
+  migration::upgrade_manifest_fields(out.scenario);
+  apply_early_sets(out, sets);
   const bool converts = manifests || !paths.empty() || tree::has(out.scenario, "manifests") || tree::has(out.scenario, "trial");
   if (out.errors.empty() && converts)
     out = with_manifests(std::move(out.scenario), path, std::move(call), std::move(paths), files, registry);

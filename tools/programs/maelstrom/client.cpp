@@ -80,7 +80,11 @@ void Client::plan(Ctx& ctx) {
   due = std::max(now, from + wait.value_or(Duration{}));
   const bool enough = workload.operations != 0 && operations >= workload.operations;
   const bool late = (converges(load) && due >= schedule.quiet) || (workload.until > Duration{} && due >= Time{} + workload.until);
-  if (wait && !enough && !late) return ctx.set_timer(Next{}, due - now);
+  if (wait && !enough && !late) {
+    const bool may_outlast_run = !converges(load) && due + workload.give_up_after >= schedule.end;
+    if (may_outlast_run) ctx.set_timer(RunEnds{}, std::max(schedule.end - 1_us, now) - now);
+    return ctx.set_timer(Next{}, due - now);
+  }
   if (!converges(load) || schedule.quiet == schedule.end) return ctx.tell(Finished{server, !converges(load)});
   if (catches_up()) share_ends(ctx);
   const Time read = schedule.quiet + std::min(kRecovery, (schedule.end - schedule.quiet) * 2 / 3);

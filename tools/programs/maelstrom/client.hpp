@@ -46,6 +46,10 @@ struct FinalRead {
 struct Timeout {
   SIM_DESCRIBE(Timeout)
 };
+/// A client that nothing has stopped finishes then, so that its operations are judged.
+struct RunEnds {
+  SIM_DESCRIBE(RunEnds)
+};
 
 /// From one client of kafka to another: by key, the last offset that it was given for a send.
 struct LogEnds {
@@ -87,13 +91,14 @@ struct Client {
   std::map<std::string, std::int64_t> ends{};     ///< kafka, if it catches up: as in LogEnds, of all sends that it knows
   SIM_DESCRIBE(Client, load, workload, schedule, server, process, born, due, operations, msg_id, final, open, asked, slots, offsets,
                polled, unread, empty_polls, ends)
-  using Inbox = Accepts<Message, Next, FinalRead, Timeout, check::Schedule, LogEnds>;
+  using Inbox = Accepts<Message, Next, FinalRead, Timeout, RunEnds, check::Schedule, LogEnds>;
 
   void start(Ctx& ctx);
   void on(Ctx&, const check::Schedule& given) { schedule = given; }
   void on(Ctx& ctx, const Next&);
   void on(Ctx& ctx, const FinalRead&);
   void on(Ctx& ctx, const Timeout&);
+  void on(Ctx& ctx, const RunEnds&) const { ctx.tell(Finished{server, true}); }
   void on(Ctx& ctx, NodeId from, const Message& reply);
   void on(Ctx& ctx, NodeId from, const LogEnds& theirs);
 

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "sim/check/measure_names.hpp"
@@ -23,12 +24,12 @@ namespace {
 
 using Nodes = check::Cluster<Node>;
 
-/// The operations of the clients of one system, by workload.
+/// The operations of the clients of one system, by workload: those of each client until it has finished.
 class Listener {
  public:
   struct Heard {
     Ledger ledger;
-    std::size_t finished = 0;
+    std::set<NodeId> finished;
     bool complete = true;
   };
 
@@ -37,9 +38,20 @@ class Listener {
     const Client* client = nodes.other<Client>(changed);
     if (client == nullptr || !serves(nodes, *client)) return false;
     Heard& heard = by_load[client->load];
-    for (const Op& op : nodes.told<Op>()) heard.ledger.add(op, nodes.now());
+    if (heard.finished.contains(changed)) return false;
+    for (const Op& op : nodes.told<Op>()) {
+      if (converges(client->load)) {
+        heard.ledger.add(op, nodes.now());
+      } else if (!op.outcome) {
+        open_.insert_or_assign(changed, Invocation{op, nodes.now()});
+      } else {
+        const Invocation& invocation = open_.at(changed);
+        heard.ledger.add(invocation.op, invocation.at);
+        heard.ledger.add(op, nodes.now());
+      }
+    }
     for (const Finished& finished : nodes.told<Finished>()) {
-      ++heard.finished;
+      heard.finished.insert(changed);
       heard.complete = heard.complete && finished.complete;
     }
     return !nodes.told<Finished>().empty();
@@ -56,6 +68,13 @@ class Listener {
   std::map<Load, Heard> by_load;
 
  private:
+  struct Invocation {
+    Op op;
+    Time at;
+  };
+  /// By client. An operation that the end of the run cuts off must not count as one without success.
+  std::map<NodeId, Invocation> open_;
+
   static bool serves(const Nodes& nodes, const Client& client) {
     const std::span<const NodeId> servers = nodes.members(client.workload.target);
     return !servers.empty() && !nodes.members().empty() && servers.front() == nodes.members().front();
@@ -68,7 +87,7 @@ struct Available {
     if (!listener.hear(nodes, changed)) return {};
     const Load load = nodes.other<Client>(changed)->load;
     const Listener::Heard& heard = listener.by_load[load];
-    if (heard.finished < Listener::clients_of(nodes, load).size()) return {};
+    if (heard.finished.size() < Listener::clients_of(nodes, load).size()) return {};
     const Config& config = nodes.node(nodes.members().front()).config();
     const check::Violation few = heard.ledger.unavailable(config.availability);
     return few || !config.each_function_succeeds ? few : heard.ledger.function_without_success(load);
@@ -85,7 +104,7 @@ struct Converges {
       if (!verdicts.contains(load)) {
         const std::vector<const Client*> clients = Listener::clients_of(nodes, load);
         const Listener::Heard& heard = listener.by_load[load];
-        const bool all = heard.finished >= clients.size();
+        const bool all = heard.finished.size() >= clients.size();
         if (!all && nodes.now() < clients.front()->deadline()) return "the final reads have not ended";
         const bool complete = (all && heard.complete) || (!clients.empty() && clients.front()->catches_up());
         verdicts[load] = clients.empty() ? check::Violation() : judged(nodes, load, heard.ledger, complete);
