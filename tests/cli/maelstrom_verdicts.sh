@@ -149,7 +149,8 @@ exec "$nodes/shell_node.sh" 'echo "{\"src\":\${dest%%,*},\"dest\":\${src%%,*},\"
 END
 chmod +x declines
 cat >endless.json <<END
-{"duration": "1s", "quiet": "0s", "network": {"latency": "30ms"}, "clients": [{"count": 2, "workload": "unique-ids"}],
+{"name": "endless", "duration": "1s", "quiet": "0s", "network": {"latency": "30ms"},
+ "clients": [{"count": 2, "workload": "unique-ids"}],
  "systems": [{"protocol": "maelstrom", "nodes": 1, "config": {"bin": "$nodes/shell_node.sh", "availability": "100%"}}]}
 END
 exits 0 "$SIMULATE" run endless.json --allow "$nodes/shell_node.sh"
