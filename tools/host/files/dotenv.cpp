@@ -184,6 +184,8 @@ Result<Assignment> take_raw_assignment(std::string_view& text) {
   const std::string name(line.substr(0, line.find('=')));
   if (name.empty() || name.find_first_of(" \t}") != kNone)
     return Error{"", "expected NAME=value, without a blank or } in the name"};
+  // A reference such as ${env_file:NAME#1/2} means a piece of NAME.
+  if (name.contains('#') && name.contains('/')) return Error{"", "expected NAME=value, without both # and / in the name"};
   if (name == line) return Assignment{.name = name, .value = std::nullopt};
   return Assignment{.name = name, .value = std::string(line.substr(name.size() + 1))};
 }
